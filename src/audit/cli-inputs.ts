@@ -1,10 +1,12 @@
 // Resolves the input files of `countersign audit`, with their defaults.
+
 import { readFile, stat } from "node:fs/promises";
 import { emptyIfMissing } from "./checkpoint-store.ts";
 import { findCopiedCheckpoints } from "./copied-checkpoints.ts";
 import { loadVerifier, readCheckpoints, readLines } from "./files.ts";
 import type { Verifier } from "./note.ts";
 import { withRestoredRecords } from "./pruning/restored.ts";
+import type { SignatureVerifier } from "./signatures.ts";
 import type { Lines } from "./verify.ts";
 
 export const options = {
@@ -35,6 +37,7 @@ export interface AuditCliDefaults {
   readonly key: string | null;
   /** The file with the private key. */
   readonly signingKey?: string;
+  readonly webAuthn?: SignatureVerifier;
 }
 
 export class AuditInputs {
@@ -44,6 +47,10 @@ export class AuditInputs {
   constructor(flags: Flags, defaults: AuditCliDefaults) {
     this.#flags = flags;
     this.#defaults = defaults;
+  }
+
+  get webAuthn(): SignatureVerifier {
+    return this.#defaults.webAuthn;
   }
 
   /** With `--archive`, pruned records are restored from it. */

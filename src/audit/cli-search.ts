@@ -21,7 +21,12 @@ export async function searchLines(inputs: AuditInputs, words: string, flags: Fla
   const question = { words, ...parseLimits(flags, period) };
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
   const records = new RecordIndex();
-  const verdict = await verifyLog({ lines: collectLines(inputs.lines(), records), checkpoints, verifier });
+  const verdict = await verifyLog({
+    lines: collectLines(inputs.lines(), records),
+    checkpoints,
+    verifier,
+    webAuthn: inputs.webAuthn,
+  });
   const answer = formatAnswer(
     await searchRecords(async (filter) => records.list(filter), question, Number.POSITIVE_INFINITY),
   );

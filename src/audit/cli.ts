@@ -63,7 +63,7 @@ export async function auditCommand(argv: readonly string[], defaults: AuditCliDe
 async function verify(inputs: AuditInputs): Promise<CliResult> {
   const lines = inputs.lines();
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
-  const verdict = await verifyLog({ lines, checkpoints, verifier });
+  const verdict = await verifyLog({ lines, checkpoints, verifier, webAuthn: inputs.webAuthn });
   const firstBadLine = verdict.firstBad === null ? "" : `First bad entry: ${verdict.firstBad}\n`;
   return { output: `${verdict.message}\n${firstBadLine}`, exitCode: verdict.ok ? 0 : 1 };
 }

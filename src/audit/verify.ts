@@ -1,10 +1,12 @@
 // Verifies that an audit log is intact, using only its lines, its checkpoints and the public key.
+
 import type { AuditRecord } from "../core/records/audit.ts";
 import { counted } from "../core/text/plural.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
 import { firstPosition, parseEntry, positionAfter } from "./entry.ts";
 import type { Verifier } from "./note.ts";
 import { Coverage, type Uncovered } from "./pruning/coverage.ts";
+import { type SignatureVerifier, VoteSignatures } from "./signatures.ts";
 import { Row } from "./tree.ts";
 import { Frontier } from "./tree-verify.ts";
 
@@ -16,6 +18,7 @@ export interface LogToVerify {
   /** Signed notes, in any order, from wherever they were kept. */
   readonly checkpoints: readonly string[];
   readonly verifier: Verifier;
+  readonly webAuthn?: SignatureVerifier;
 }
 
 export interface Verdict {
@@ -36,7 +39,7 @@ export interface Verdict {
 }
 
 /** Stops at the first problem. A log without any checkpoint is refused, because it could be truncated unnoticed. */
-export async function verifyLog({ lines, checkpoints, verifier }: LogToVerify): Promise<Verdict> {
+export async function verifyLog({ lines, checkpoints, verifier, webAuthn }: LogToVerify): Promise<Verdict> {
   const anchors: Checkpoint[] = [];
   for (const [index, note] of checkpoints.entries()) {
     const opened = openCheckpoint(note, verifier);
@@ -45,17 +48,22 @@ export async function verifyLog({ lines, checkpoints, verifier }: LogToVerify): 
     }
     anchors.push(opened.checkpoint);
   }
-  return verifyAgainst(lines, { anchors, verifier });
+  return verifyAgainst(lines, { anchors, verifier, webAuthn });
 }
 
 /** Like `verifyLog`, for checkpoints whose signatures are already verified. */
 export async function verifyAgainst(
   lines: Lines,
-  { anchors, verifier }: { readonly anchors: readonly Checkpoint[]; readonly verifier: Verifier },
+  {
+    anchors,
+    verifier,
+    webAuthn,
+  }: Pick<LogToVerify, "verifier" | "webAuthn"> & { readonly anchors: readonly Checkpoint[] },
 ): Promise<Verdict> {
   const walk = new LogWalker(
     anchors.toSorted((a, b) => a.size - b.size),
     verifier,
+    webAuthn,
   );
   for await (const line of lines) {
     const failure = await walk.step(line);
@@ -71,17 +79,19 @@ export class LogWalker {
   /** All leaves are kept, at 32 bytes a record, because a pruning refers to leaves long before it. */
   readonly #leaves = new Row();
   readonly #coverage: Coverage;
+  readonly #signatures: VoteSignatures;
   #position = firstPosition;
   #lastPruned = -1;
   #nextAnchor = 0;
   #coveredCount = 0;
 
-  constructor(anchors: readonly Checkpoint[], verifier: Verifier) {
+  constructor(anchors: readonly Checkpoint[], verifier: Verifier, webAuthn: SignatureVerifier) {
     this.#anchors = anchors;
     this.#coverage = new Coverage(verifier, (seq) => this.#leaves.at(seq));
+    this.#signatures = new VoteSignatures(webAuthn);
   }
 
-  /** Synchronous, except for the few records that are about other records. */
+  /** Synchronous, except for the few records that are about other records or about passkeys. */
   step(line: string): Verdict | null | Promise<Verdict | null> {
     const atStart = this.#frontier.size === 0 ? this.#checkAnchors() : null;
     if (atStart !== null) return atStart;
@@ -95,12 +105,18 @@ export class LogWalker {
       this.#coverage.lacks(seq);
       this.#lastPruned = seq;
     }
+    if (entry.kind === "whole" && VoteSignatures.concerns(entry.record)) return this.#readSigned(entry.record);
     return entry.kind === "whole" && Coverage.concerns(entry.record) ? this.#read(entry.record) : this.#checkAnchors();
   }
 
   async #read(record: AuditRecord): Promise<Verdict | null> {
     const problem = await this.#coverage.read(record);
     return problem === null ? this.#checkAnchors() : this.#uncovered(problem);
+  }
+
+  async #readSigned(record: AuditRecord): Promise<Verdict | null> {
+    const problem = await this.#signatures.read(record);
+    return problem === null ? this.#checkAnchors() : this.#failure(record.seq, `Entry ${record.seq} ${problem}.`);
   }
 
   /** The root over the lines so far. */
@@ -153,7 +169,7 @@ export class LogWalker {
       tail === 0
         ? ""
         : ` The last ${tail === 1 ? "is" : `${tail} are`} newer than every checkpoint: only the hash chain covers ${tail === 1 ? "it" : "them"}.`;
-    return { ...this.#failure(null, `${message}${tailText}`), ok: true, pruned };
+    return { ...this.#failure(null, `${message}${tailText}${this.#signatures.summary}`), ok: true, pruned };
   }
 
   #formatPruned(size: number, pruned: number, coveredText: string): string {

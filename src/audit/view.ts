@@ -7,12 +7,14 @@ import { exportLines } from "./export.ts";
 import { keptSince } from "./kept-since.ts";
 import type { Verifier } from "./note.ts";
 import { type ListRecords, searchRecords } from "./sentences/search.ts";
+import type { SignatureVerifier } from "./signatures.ts";
 import { verifyLog } from "./verify.ts";
 
 export function auditView(input: {
   readonly store: Pick<Store, "audit">;
   readonly checkpointStore: CheckpointStore;
   readonly verifier: Verifier;
+  readonly webAuthn?: SignatureVerifier;
 }): AuditView {
   const list: ListRecords = (filter) => input.store.audit.list(filter);
   return {
@@ -31,7 +33,12 @@ export function auditView(input: {
       // Read the checkpoints first: one that is saved while the log is read could cover records that the read missed.
       const checkpoints: string[] = [];
       for await (const note of input.checkpointStore.all()) checkpoints.push(note);
-      return verifyLog({ lines: exportLines(input.store), checkpoints, verifier: input.verifier });
+      return verifyLog({
+        lines: exportLines(input.store),
+        checkpoints,
+        verifier: input.verifier,
+        webAuthn: input.webAuthn,
+      });
     },
   };
 }

@@ -10,6 +10,7 @@ import { splitLines } from "../audit/files.ts";
 import type { Config } from "../core/config/config.ts";
 import { acceptCommand } from "../core/files/accept-command.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { webAuthn } from "../integrations/webauthn/verify.ts";
 import { findMoveTarget } from "../store/moved.ts";
 import { hasStore, isInUse, isSnapshot, storedLines } from "../store/offline.ts";
 import { hasLog, storedHeadOn, storedLinesOn } from "../store/postgres/offline.ts";
@@ -46,10 +47,8 @@ export const audit: CliRun = async (argv, env) => {
     return 0;
   }
   if (rest[0] === "prune") return printPrunable(rest.slice(1), config);
-  const { output, exitCode } = await auditCommand(
-    rest,
-    config === null ? noDefaults : await cliDefaults(config, rest, env),
-  );
+  const defaults = config === null ? noDefaults : await cliDefaults(config, rest, env);
+  const { output, exitCode } = await auditCommand(rest, { ...defaults, webAuthn });
   (exitCode === 2 ? process.stderr : process.stdout).write(output);
   if (exitCode === 1 && rest.join(" ") === "verify")
     process.stderr.write(`A restore that waits to be accepted gives this result too. To check: ${acceptCommand("")}\n`);

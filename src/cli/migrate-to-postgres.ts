@@ -9,6 +9,7 @@ import type { Config } from "../core/config/config.ts";
 import { mustHaveKeys } from "../core/files/lost-keys.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
+import { webAuthn } from "../integrations/webauthn/verify.ts";
 import { markMoved, movedFile } from "../store/moved.ts";
 import { hasStore, isInUse, type StoredTable, storedLines, storedTables } from "../store/offline.ts";
 import { openStore } from "../store/open.ts";
@@ -58,7 +59,7 @@ async function checkMigration(config: Config, lines: Lines): Promise<Verdict> {
   const verifier = await loadVerifier(key);
   if (verifier === null)
     throw new Error(`${key} is missing or is not a public key: restore keys/ from the saved keys.`);
-  return verifyLog({ lines, checkpoints: await readCheckpoints(config.audit.checkpoints), verifier });
+  return verifyLog({ lines, checkpoints: await readCheckpoints(config.audit.checkpoints), verifier, webAuthn });
 }
 
 function printDryRun({ dataDirectory }: Config, { settings }: NamedDatabase): number {

@@ -1,5 +1,6 @@
 // Appends an audit record and queues its line for the audit channel, in one transaction.
 
+import type { JsonObject } from "../core/json/json.ts";
 import type { Tx } from "../core/ports/store.ts";
 import type { AuditCode, AuditEvent, AuditRecord } from "../core/records/audit.ts";
 import { redactJson } from "../core/secrets/secrets.ts";
@@ -17,12 +18,25 @@ const routineCodes: ReadonlySet<AuditCode> = new Set([
   "output.saved",
 ]);
 
+/** Base64url that the bot has verified. It can look like a token by chance, and with a mask no signature would verify. */
+const verbatimDetails: Partial<Record<AuditCode, readonly string[]>> = {
+  "vote.cast": ["passkey"],
+  "passkey.enrolled": ["key", "publicKey", "origin", "fingerprint"],
+  "passkey.removed": ["key"],
+};
+
+function redactDetails({ code, details }: AuditEvent): JsonObject {
+  const names = verbatimDetails[code] ?? [];
+  const verbatim = Object.entries(details).filter(([name]) => names.includes(name));
+  return { ...redactJson(details), ...Object.fromEntries(verbatim) };
+}
+
 /**
  * The record is authoritative and the post is a copy. Secrets are redacted from both. The lines of one request form a
  * thread under the first.
  */
 export async function recordAudit(deps: AuditDeps, tx: Tx, event: AuditEvent): Promise<AuditRecord> {
-  const record = await tx.audit.append({ ...event, details: redactJson(event.details) });
+  const record = await tx.audit.append({ ...event, details: redactDetails(event) });
   const root = event.request === null ? null : `audit:${event.request}`;
   const opens = event.code === "request.created";
   await tx.outbox.put({

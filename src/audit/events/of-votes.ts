@@ -27,11 +27,36 @@ const stepUp: DetailSchema = {
   },
   required: ["at", "acr", "amr"],
 };
+const passkey: DetailSchema = {
+  type: "object",
+  description: "The WebAuthn assertion of the voter's passkey, in base64url; absent when the vote is not signed.",
+  properties: {
+    key: text("The credential id, as in its `passkey.enrolled` entry."),
+    authenticatorData: text("WebAuthn's authenticator data."),
+    clientDataJSON: text("WebAuthn's client data. Its challenge is the SHA-256 of the statement's canonical JSON."),
+    signature: text("The signature over both."),
+    statement: {
+      type: "object",
+      description: "What was signed.",
+      properties: {
+        kind: oneOf(["vote"], "The kind of statement."),
+        request: text("The request."),
+        version: count("Its version."),
+        digest: text("The digest of its plan."),
+        choice: oneOf(["approve", "deny"], "The voter's decision."),
+        userId: text("The voter's Slack account."),
+        nonce: text("A random value that no other signature has."),
+      },
+      required: ["kind", "request", "version", "digest", "choice", "userId", "nonce"],
+    },
+  },
+  required: ["key", "authenticatorData", "clientDataJSON", "signature", "statement"],
+};
 const choice = oneOf(["approve", "deny"], "Which way the vote went.");
 
 export const voteEvents = {
   "vote.cast": {
-    details: { choice, reason: textOrNull("The voter's own words."), assurance, stepUp, webProof, says },
+    details: { choice, reason: textOrNull("The voter's own words."), assurance, stepUp, passkey, webProof, says },
     required: ["choice"],
     success: personRequestEvent({
       code: "vote.cast",

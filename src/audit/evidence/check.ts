@@ -1,11 +1,12 @@
 // Verifies an audit evidence bundle with only the public key.
-// Checks its signature, its records against the checkpoint, and its tables against its records.
+// Checks its signature, its records against the checkpoint, its signed votes, and its tables against its records.
 
 import { type Checkpoint, openCheckpoint } from "../checkpoint.ts";
 import { prunedLeaf } from "../entry.ts";
 import { openNote, type Verifier } from "../note.ts";
 import { readPruning } from "../pruning/record.ts";
 import { spanText, subtractSpans } from "../pruning/spans.ts";
+import { type SignatureVerifier, VoteSignatures } from "../signatures.ts";
 import { leafHash } from "../tree.ts";
 import { Frontier } from "../tree-verify.ts";
 import { type BundleTerms, buildExcerpt, bundleFormat, derivedFiles, fileSums, type LogExcerpt } from "./contents.ts";
@@ -16,6 +17,7 @@ const leafBytes = 32;
 export async function checkBundle(
   zip: Buffer,
   verifier: Verifier,
+  webAuthn?: SignatureVerifier,
 ): Promise<{ readonly ok: boolean; readonly message: string }> {
   const failure = (why: string) => ({ ok: false, message: `The bundle is not intact: ${why}.\n` });
   const files = await unzip(zip);
@@ -36,16 +38,26 @@ export async function checkBundle(
   const terms = JSON.parse(termsJson) as BundleTerms;
   const lines = text("records.jsonl").split("\n").slice(0, -1);
   const excerpt = buildExcerpt(lines);
+  const signatures = new VoteSignatures(webAuthn);
   const problem =
     checkAgainstCheckpoint(lines, files.get("other-leaves.bin") ?? Buffer.of(), { ...terms, ...opened.checkpoint }) ??
-    checkComplete(excerpt, terms, size);
+    checkComplete(excerpt, terms, size) ??
+    (await checkSignatures(excerpt, signatures));
   if (problem !== null) return failure(problem);
   for (const [name, data] of derivedFiles(excerpt, terms))
     if (files.get(name)?.equals(data) !== true) return failure(`${name} does not follow from the records`);
   return {
     ok: true,
-    message: `The bundle is intact.\n${text("summary.txt")}Checkpoint: ${size} records, root ${root.toString("base64")}\n`,
+    message: `The bundle is intact.${signatures.summary}\n${text("summary.txt")}Checkpoint: ${size} records, root ${root.toString("base64")}\n`,
   };
+}
+
+async function checkSignatures({ records }: LogExcerpt, signatures: VoteSignatures): Promise<string | null> {
+  for (const record of records.filter(VoteSignatures.concerns)) {
+    const problem = await signatures.read(record);
+    if (problem !== null) return `entry ${record.seq} ${problem}`;
+  }
+  return null;
 }
 
 function checkAgainstCheckpoint(

@@ -24,12 +24,13 @@ export async function writeBundle(inputs: AuditInputs, flags: Flags, defaults: A
     from,
     until,
     signer,
+    webAuthn: inputs.webAuthn,
     checkpoints: await inputs.checkpoints(),
     lines: () => inputs.lines(),
   });
   if (typeof bundle === "string") return { output: `No bundle was written. ${bundle}\n`, exitCode: 1 };
   // The log was read twice, and may have been pruned in between.
-  const { ok, message } = await checkBundle(bundle, signer);
+  const { ok, message } = await checkBundle(bundle, signer, inputs.webAuthn);
   if (!ok) return { output: `No bundle was written. Try again. ${message}`, exitCode: 1 };
   await writeFile(out, bundle, { mode: 0o600, flag: "wx" });
   return {
@@ -40,7 +41,7 @@ export async function writeBundle(inputs: AuditInputs, flags: Flags, defaults: A
 
 export async function checkBundleFile(inputs: AuditInputs, [file]: readonly string[]): Promise<CliResult> {
   if (file === undefined) throw new AuditUsageError("check-bundle needs the bundle's FILE");
-  const { ok, message } = await checkBundle(await readFile(file), await inputs.verifier());
+  const { ok, message } = await checkBundle(await readFile(file), await inputs.verifier(), inputs.webAuthn);
   return { output: message, exitCode: ok ? 0 : 1 };
 }
 

@@ -4,6 +4,7 @@ import { textAt } from "../../core/json/json.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { prunedLeaf, prunedSeq } from "../entry.ts";
 import { type Signer, signNote } from "../note.ts";
+import { isAboutKey, type SignatureVerifier } from "../signatures.ts";
 import { leafHash } from "../tree.ts";
 import { type Lines, verifyLog } from "../verify.ts";
 import { buildExcerpt, bundleManifest, derivedFiles } from "./contents.ts";
@@ -16,6 +17,7 @@ export interface BundleOptions extends EvidencePeriod {
   readonly lines: () => Lines;
   readonly checkpoints: readonly string[];
   readonly signer: Signer;
+  readonly webAuthn?: SignatureVerifier;
 }
 
 const maxMiB = 200;
@@ -35,7 +37,8 @@ export async function makeBundle(options: BundleOptions): Promise<Buffer | strin
   for await (const line of options.lines()) {
     if (seq === size) break;
     const { code, request } = JSON.parse(line) as Partial<AuditRecord>;
-    if ((period.first <= seq && seq <= period.last) || code === "log.pruned" || period.requests.has(request ?? "")) {
+    const explainsOthers = code === "log.pruned" || isAboutKey(code);
+    if ((period.first <= seq && seq <= period.last) || explainsOthers || period.requests.has(request ?? "")) {
       lines.push(line);
       bytes += line.length;
     } else filled += (prunedLeaf(line) ?? leafHash(line)).copy(leaves, filled);
@@ -77,6 +80,7 @@ async function scanLog(options: BundleOptions, size: number) {
     lines: trackedLines(),
     checkpoints: options.checkpoints,
     verifier: options.signer,
+    webAuthn: options.webAuthn,
   });
   if (!verdict.ok) return verdict.message;
   for (const [step, parent] of parents) if (requests.has(step)) requests.add(parent);

@@ -1,9 +1,11 @@
 // Verifies the audit log in a backup as it streams by: its chain, its head, and each checkpoint's signature and root.
+
 import { openCheckpoint } from "../../audit/checkpoint.ts";
 import { prunedLeaf } from "../../audit/entry.ts";
 import { parseVkey, type Verifier } from "../../audit/note.ts";
 import { leafHash } from "../../audit/tree.ts";
 import { LogWalker } from "../../audit/verify.ts";
+import { webAuthn } from "../../integrations/webauthn/verify.ts";
 import { type Backup, type BackupRefused, damagedBackup, type Header, type Item } from "../../store/backup/format.ts";
 import type { Row } from "../../store/worker-messages.ts";
 
@@ -40,7 +42,7 @@ export class BackupCheck {
     const newest = openCheckpoint(header.checkpoint, verifier);
     if (newest.kind === "bad") throw refusal(`The newest checkpoint is invalid: ${newest.why}.`);
     this.#verifier = verifier;
-    this.#walk = new LogWalker([newest.checkpoint], verifier);
+    this.#walk = new LogWalker([newest.checkpoint], verifier, webAuthn);
   }
 
   /** How many entries were read. */

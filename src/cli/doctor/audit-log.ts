@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { loadVerifier, readCheckpoints, splitLines } from "../../audit/files.ts";
 import { verifyLog } from "../../audit/verify.ts";
 import { acceptCommand } from "../../core/files/accept-command.ts";
+import { webAuthn } from "../../integrations/webauthn/verify.ts";
 import { hasStore } from "../../store/offline.ts";
 import { hasLog } from "../../store/postgres/offline.ts";
 import { checkStore, readStoredAuditLines } from "../audit.ts";
@@ -30,7 +31,7 @@ export const checkAuditLog: Check = async ({ config, bot, database, env }) => {
   if (verifier === null) return [fail(topic, "keys/audit.vkey (the public key) is missing.", "See “keys” above.")];
   const checkpoints = await readCheckpoints(config.audit.checkpoints).catch(() => []);
   const lines = bot === null ? readStoredAuditLines(config, env) : splitLines(bot.auditLog());
-  const verdict = await verifyLog({ lines, checkpoints, verifier });
+  const verdict = await verifyLog({ lines, checkpoints, verifier, webAuthn });
   if (verdict.ok) return [ok(topic, verdict.message)];
   if (verdict.checkpoints === 0 && verdict.firstBad === null)
     return [warn(topic, verdict.message, "Start the bot: it signs a checkpoint every minute.")];
