@@ -1,6 +1,7 @@
 // Opens the clusters and builds the dispatcher with all of its dependencies.
 
 import { randomBytes } from "node:crypto";
+import type { SignatureVerifier } from "../audit/signatures.ts";
 import { auditView } from "../audit/view.ts";
 import { verbs } from "../commands/index.ts";
 import type { Config } from "../core/config/config.ts";
@@ -13,6 +14,8 @@ import { isRefusal } from "../core/refusal.ts";
 import { createOwnSecrets, ownSecretValues } from "../core/secrets/own-secrets.ts";
 import { wakeArmedUndos } from "../dispatch/auto-undo/job.ts";
 import { withExpiredGroupsHint } from "../dispatch/decide/expired-groups.ts";
+import { withPasskeyOwners } from "../dispatch/decide/passkey-owners.ts";
+import { checkKeysForPolicy } from "../dispatch/decide/policy-keys.ts";
 import { withDelegations } from "../dispatch/decide/with-delegations.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { messages } from "../dispatch/messages.ts";
@@ -47,6 +50,11 @@ import type { LiveSettings } from "./live-settings.ts";
 import type { StartupComponents } from "./opened.ts";
 import { secretLookup } from "./own-secrets.ts";
 import { lazyRenderer } from "./renderer.ts";
+
+/** Loaded at the first signed vote. A log can have some while the web page is off. */
+const webAuthn: SignatureVerifier = {
+  isSignedBy: async (...given) => (await import("../integrations/webauthn/verify.ts")).webAuthn.isSignedBy(...given),
+};
 
 export async function openDispatch(
   base: AppContext,
@@ -100,7 +108,7 @@ export async function openDispatch(
       language,
       features,
       clusters: withExpiredGroupsHint({ config }, operations.tracedClusters(clusters)),
-      people: withRights(identity.people),
+      people: withPasskeyOwners(withRights(identity.people), record.store, config.web),
       onCall,
       identity: identity.identity,
       channels: workspace.channels,
@@ -125,6 +133,7 @@ export async function openDispatch(
       statements: openStatements(base, identity),
       policyFile: {
         ...policy.file,
+        checkPasskeys: (text) => checkKeysForPolicy(dispatch.handling.deps, policy.configWith(text)),
         replacedClusters: () => clusters.identify().then(() => acceptedClusters.replaced()),
         clusterChanges: ({ source }, replaced) => previewClusterChanges(dispatch.handling.deps, source, replaced),
       },
@@ -135,7 +144,12 @@ export async function openDispatch(
         if (setting === "policy") await wakeArmedUndos(dispatch.handling.deps);
         if (isHalt(setting)) await operations.checkAgain();
       },
-      audit: auditView({ store: record.store, checkpointStore: record.checkpointStore, verifier: record.signer }),
+      audit: auditView({
+        store: record.store,
+        checkpointStore: record.checkpointStore,
+        verifier: record.signer,
+        webAuthn,
+      }),
       checkChangesAllowed,
       // A restored log is intact, and signed once it is accepted. Until then, grants must still end.
       checkAuditWritable: () =>

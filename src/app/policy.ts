@@ -39,7 +39,9 @@ export interface AcceptedPolicy {
    * Old and new values of these can't apply at the same time.
    */
   restartRefusal(): Refusal | null;
-  readonly file: Omit<PolicyFile, "replacedClusters" | "clusterChanges">;
+  readonly file: Omit<PolicyFile, "replacedClusters" | "clusterChanges" | "checkPasskeys">;
+  /** The configuration that would be in force with this policy. Null if it has errors. */
+  configWith(policy: PolicyText): Config | null;
   /** Reads what is stored again, after a request changed it. */
   refresh(): Promise<void>;
   /** Stores the file's settings as accepted, if `accept-policy` names them and this process can open them. */
@@ -83,15 +85,19 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
       declaredVerbs: cacheDeclaredVerbs(settings),
       isSame: (source, text) =>
         areSameParts(fullAcceptedSource({ ...accepted, source }, settings.config.file), text.source),
-      effects: async ({ source }) => {
-        const other = withPolicy(settings.config, source, settings.context);
-        return isConfigErrors(other) ? undefined : policyEffects(config, other);
+      effects: async (text) => {
+        const other = policy.configWith(text);
+        return other === null ? undefined : policyEffects(config, other);
       },
       offered: async () => {
         const fileConfig = await offered();
         if ("kind" in fileConfig) return fileConfig;
         return toPolicyText(isSamePolicy(fileConfig, config) ? config : fileConfig);
       },
+    },
+    configWith({ source }) {
+      const other = withPolicy(settings.config, source, settings.context);
+      return isConfigErrors(other) ? null : other;
     },
     async refresh() {
       accepted = (await readAccepted(settings.store)) ?? accepted;

@@ -3,6 +3,7 @@
 import { explain } from "../approvals/policy/explain.ts";
 import { findAllowedTime, formatOpensAt } from "../approvals/policy/opens-at.ts";
 import { decidePolicy } from "../approvals/policy/policy.ts";
+import { formatApprovalDemands } from "../approvals/quorum/format-demands.ts";
 import type { Problem } from "../config/problem.ts";
 import { formatSuggestion, withSuggestion } from "../config/suggestion.ts";
 import type { Config } from "../core/config/config.ts";
@@ -63,7 +64,11 @@ export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv)
   const question = buildSimulatedQuestion(config, caseFromFlags(config, positionals.join(" "), values));
   const decision = decidePolicy(config.policy, question);
   const opensAtTime = findAllowedTime(config.policy, question);
-  const lines = [...explain(decision), ...(opensAtTime === null ? [] : [formatOpensAt(opensAtTime, question.now)])];
+  const lines = [
+    ...explain(decision),
+    ...(decision.kind === "approvals" ? formatApprovalDemands(decision.requirement) : []),
+    ...(opensAtTime === null ? [] : [formatOpensAt(opensAtTime, question.now)]),
+  ];
   process.stdout.write(`${lines.map(visible).join("\n")}\n`);
   return decision.kind === "deny" ? 1 : 0;
 }

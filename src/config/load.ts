@@ -182,6 +182,7 @@ export function policyFacts(config: Config, knownNames: KnownNames): PolicyFacts
     policy: config.policy,
     clusters: config.clusters,
     ...(config.identity === null ? {} : { issuer: config.identity.provider.issuer }),
+    hasWebPage: config.web !== null,
     accounts: config.accounts.map(({ name }) => name),
     clients: config.agents?.clients.map(({ id }) => id) ?? [],
     schedules: config.onCall.schedules.map((schedule) => schedule.name),

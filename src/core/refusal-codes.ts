@@ -79,6 +79,7 @@ export const refusalCodes = {
   "groups-too-old": "The person's groups have expired: they must sign in again.",
   "step-up-required": "The approval needs a fresh sign-in.",
   "proof-required": "On the web page, this needs a passkey or a fresh sign-in.",
+  "passkey-required": "The approval must be signed with a passkey, on the web page.",
   "passkey-refused": "The passkey is not enrolled, or its signature is not for this action.",
   "no-such-passkey": "The person has no passkey with this fingerprint.",
   "web-page-off": "No web page is configured.",

@@ -66,14 +66,24 @@ function voteTerms(requirement: Requirement): readonly Term[] {
   const patterns = (["reasonToAsk", "reasonToApprove"] as const).flatMap((key) => {
     const rule = requirement[key];
     const others = rule.kind === "pattern" ? (rule.also ?? []) : [];
-    return others.flatMap((other) => describeDemands({ ...requirement, [key]: { ...rule, ...other } }));
+    return others.flatMap((other) => demandTerms({ ...requirement, [key]: { ...rule, ...other } }));
   });
   return [
-    ...[...new Set([...describeDemands(requirement), ...patterns])].map(demand),
+    ...distinctBy([...demandTerms(requirement), ...patterns], (term) => term.name),
     { name: "expiry", max: expiresInMs, text: `expires after ${formatDuration(expiresInMs)}` },
     { name: "start", max: startWithinMs, text: `starts within ${formatDuration(startWithinMs)}` },
     { name: "denials", max: denyThreshold, text: `ends with ${counted(denyThreshold, "denial")}` },
   ];
+}
+
+/** A fresh sign-in that a passkey can replace is the same demand, and less strict. */
+function demandTerms(requirement: Requirement): readonly Term[] {
+  const { passkeyMeetsStepUp: _, ...strict } = requirement;
+  const texts = describeDemands(requirement);
+  return describeDemands(strict).map((name, index) => {
+    const text = texts[index] ?? name;
+    return { name, max: text === name ? 0 : 1, text };
+  });
 }
 
 /** null if they ask for the same. */

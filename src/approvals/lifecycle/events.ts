@@ -10,6 +10,7 @@ import type { AuditEvent } from "../../core/records/audit.ts";
 import type { WorkloadState } from "../../core/records/auto-undo.ts";
 import type { HaltSetting } from "../../core/records/halt.ts";
 import type { Severity } from "../../core/records/incident-status.ts";
+import type { PasskeyProof } from "../../core/records/passkey.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { Request, StepRecord, StepUpProof } from "../../core/records/request.ts";
 import type { EndFacts } from "../../core/records/types/end-facts.ts";
@@ -27,6 +28,10 @@ export interface VoteCast {
   readonly nonce: Nonce;
   /** A fresh sign-in made for exactly this vote. The caller has verified and consumed it. */
   readonly stepUp?: StepUpProof;
+  /** The caller has verified the signature, and that the key is the voter's. */
+  readonly passkey?: PasskeyProof | undefined;
+  /** As in `Eligibility`. */
+  readonly lacksPasskey?: boolean;
   /** Set for a vote from the web page. */
   readonly webProof?: WebProof["kind"] | undefined;
 }
@@ -187,6 +192,8 @@ export interface Eligibility {
   readonly delegated?: readonly DelegatedRights[];
   /** The passkey that signed their vote, if it was removed since. */
   readonly removedKey?: string;
+  /** A passkey is demanded, and the person has none. It says whom to ask: only a signature makes a vote count. */
+  readonly lacksPasskey?: boolean | undefined;
 }
 
 export interface LifecycleContext {

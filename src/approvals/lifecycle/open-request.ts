@@ -2,8 +2,9 @@
 
 import { changeView } from "../../changes/view.ts";
 import { accountReadOnlyRefusal } from "../../core/account.ts";
-import type { Nonce, RequestId } from "../../core/ids.ts";
+import type { HumanId, Nonce, RequestId } from "../../core/ids.ts";
 import type { Digest } from "../../core/json/digest.ts";
+import { distinctBy } from "../../core/lists.ts";
 import type { Thread } from "../../core/messages/thread.ts";
 import { answerAgeField, type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
 import { execTraits, execVerb } from "../../core/policy/pod-commands.ts";
@@ -22,6 +23,7 @@ import { couldEverMeet, withPlaceholderVoters } from "../quorum/feasibility.ts";
 import { countApprovals, formatMissingApprovals, formatNeed, formatRemainingNeed } from "../quorum/format-need.ts";
 import { formatApproverHours, nextOpening } from "../quorum/hours.ts";
 import { isOwnRequest } from "../quorum/own-request.ts";
+import { demandsTwoProofs, insistsOnSignIn, modesOpenTo } from "../quorum/passkeys.ts";
 import { solveNeed, type Voter } from "../quorum/quorum.ts";
 import { listVoteModes, votesIn } from "../quorum/vote-conditions.ts";
 import { recordedQuestion } from "../simulate/recorded-question.ts";
@@ -48,6 +50,8 @@ export interface OpenRequestInput {
   readonly requirement: Requirement | null;
   /** Everybody who is in a group now; the requester and authors are left out here. */
   readonly people: readonly Voter[];
+  /** Everybody who has a passkey, in a group or not. Needed only where one is demanded. */
+  readonly passkeyOwners?: readonly HumanId[];
   readonly askedIn: Thread;
   readonly card: Thread;
   readonly deliveryKey?: string;
@@ -69,7 +73,8 @@ export function openRequest(input: OpenRequestInput): Applied | Refusal {
       checkReasonToAsk(requirement.reasonToAsk, reason, input.invocation) ??
       checkTickets(requirement, reason) ??
       checkPossible(requirement, now) ??
-      checkReachable(input, requirement);
+      checkReachable(input, requirement) ??
+      checkEnoughPasskeys(input, requirement);
     if (refusal !== null) return refusal;
   }
   const needsNoApproval = requirement === null;
@@ -130,7 +135,14 @@ function baseFields(
 function checkPossible(requirement: Requirement, now: number): Refusal | null {
   const { hours = [] } = requirement;
   const hint = "The admin of the bot must change one of the matching rules.";
-  if (votesIn(requirement.need).some(({ cast = requirement }) => cast.stepUp?.impossible === true))
+  const conditions = votesIn(requirement.need).map(({ cast = requirement }) => cast);
+  if (conditions.some(demandsTwoProofs))
+    return refuse(
+      "unreachable-quorum",
+      "Nobody can approve this: its rules ask for a passkey and for a fresh sign-in in the same approval.",
+      "The admin of the bot must add “passkeyMeetsStepUp: true” to the rule with the sign-in, or remove one demand.",
+    );
+  if (conditions.some((cast) => cast.stepUp?.impossible === true && insistsOnSignIn(cast)))
     return refuse(
       "unreachable-quorum",
       "Nobody can approve this: its rules ask for sign-ins (acr) that exclude each other.",
@@ -144,11 +156,15 @@ function checkPossible(requirement: Requirement, now: number): Refusal | null {
   );
 }
 
-function checkReachable(input: OpenRequestInput, requirement: Requirement): Refusal | null {
+function withoutOwnPeople(input: OpenRequestInput, people: readonly Voter[]): readonly Voter[] {
   const { access } = input.plan;
   const beneficiaryField = access === undefined ? {} : { beneficiary: access.beneficiary };
   const request = { requester: toPersonRef(input.requester), authors: input.authors, ...beneficiaryField };
-  const others = input.people.filter((person) => !isOwnRequest(request, person.human));
+  return people.filter((person) => !isOwnRequest(request, person.human));
+}
+
+function checkReachable(input: OpenRequestInput, requirement: Requirement): Refusal | null {
+  const others = withoutOwnPeople(input, input.people);
   // Everybody could cast their vote in any of the ways that the rules ask for.
   const modes = listVoteModes(requirement);
   const eligible = withPlaceholderVoters(requirement.need, others).map((voter) => ({
@@ -161,6 +177,30 @@ function checkReachable(input: OpenRequestInput, requirement: Requirement): Refu
     "unreachable-quorum",
     `This can't get its approvals: besides you, too few people are left for ${missing}.`,
     "Ask somebody outside these groups to request it, or have people added to the groups.",
+  );
+}
+
+function checkEnoughPasskeys(input: OpenRequestInput, requirement: Requirement): Refusal | null {
+  if (requirement.passkey !== true) return null;
+
+  const { people, passkeyOwners = [] } = input;
+  // Where anybody may approve, the owner of a key can be in no group.
+  const everybody = distinctBy(
+    [...passkeyOwners.map((human) => ({ human, groups: [] })), ...people],
+    (one) => one.human,
+  );
+  const modes = listVoteModes(requirement);
+  const eligible = withPlaceholderVoters(requirement.need, withoutOwnPeople(input, everybody)).flatMap((voter) => {
+    const ways = modesOpenTo({ lacksPasskey: !passkeyOwners.includes(voter.human) }, modes);
+    return ways.length === 0 ? [] : [{ ...voter, groups: ways.flatMap(({ as }) => as(voter.groups)) }];
+  });
+
+  const { met, missing } = solveNeed(requirement.need, eligible);
+  if (met) return null;
+  return refuse(
+    "unreachable-quorum",
+    `This can't get its approvals: besides you, too few people have a passkey for ${formatMissingApprovals(missing)}.`,
+    "Ask the approvers to enrol one: `/ops passkey add`",
   );
 }
 

@@ -8,17 +8,21 @@ import { checkReason } from "../policy/reason.ts";
 import { approvingVoters, solveQuorum } from "../quorum/counting-votes.ts";
 import { checkVote } from "../quorum/may-vote.ts";
 import { countOpenStages } from "../quorum/quorum.ts";
-import { checkFreshSignIn } from "../quorum/step-up.ts";
+import { checkApprovalProof } from "../quorum/step-up.ts";
 import { auditEffect, webDetails } from "./audit-events.ts";
 import { nextStageJob } from "./escalation.ts";
 import type { Applied, Effect, EventOfKind, LifecycleContext, VoteCast } from "./events.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
+import { checkSignedVote } from "./signed-vote.ts";
 import { tallyVotes } from "./tally.ts";
 
 /** A later vote of the same human takes the earlier one's place; the same vote again is refused. */
 export function vote(request: Request, cast: VoteCast, context: LifecycleContext): Applied | Refusal {
   const refusal =
-    checkVotable(request, context.now) ?? checkVoteBinding(request, cast) ?? checkVoter(request, cast, context);
+    checkVotable(request, context.now) ??
+    checkVoteBinding(request, cast) ??
+    checkSignedVote(request, cast) ??
+    checkVoter(request, cast, context);
   if (refusal !== null) return refusal;
   const { by } = cast;
   const added = buildVote(request, cast, context);
@@ -39,7 +43,7 @@ export function vote(request: Request, cast: VoteCast, context: LifecycleContext
 
 function buildVote(
   request: Request,
-  { by, choice, reason, stepUp }: VoteCast,
+  { by, choice, reason, stepUp, passkey }: VoteCast,
   { now, eligibilities }: LifecycleContext,
 ): Vote {
   return {
@@ -55,13 +59,14 @@ function buildVote(
     voidedAt: null,
     assurance: eligibilities.get(by.human)?.assurance ?? "none",
     ...(stepUp === undefined ? {} : { stepUp }),
+    ...(passkey && { passkey }),
   };
 }
 
-function castDetails({ choice, reason, assurance = "none", stepUp }: Vote): JsonObject {
+function castDetails({ choice, reason, assurance = "none", stepUp, passkey }: Vote): JsonObject {
   const stepUpDetails =
     stepUp === undefined ? {} : { stepUp: { at: stepUp.at, acr: stepUp.acr, amr: [...stepUp.amr] } };
-  return { choice, reason, assurance, ...stepUpDetails };
+  return { choice, reason, assurance, ...stepUpDetails, ...(passkey && { passkey }) };
 }
 
 function openStageCount(request: Request, { eligibilities }: LifecycleContext): number {
@@ -147,7 +152,11 @@ function checkVoter(request: Request, cast: VoteCast, context: LifecycleContext)
   if (choice === "deny") return checkReason({ kind: "required" }, cast.reason, "deny");
   return (
     checkReason(request.requirement?.reasonToApprove ?? { kind: "optional" }, cast.reason, "approve") ??
-    checkFreshSignIn(request, buildVote(request, cast, context), context.eligibilities)
+    checkApprovalProof(
+      request,
+      { ...buildVote(request, cast, context), lacksPasskey: cast.lacksPasskey },
+      context.eligibilities,
+    )
   );
 }
 

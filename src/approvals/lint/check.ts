@@ -14,6 +14,7 @@ import { limitProblems } from "./limits.ts";
 import { matchProblems } from "./match.ts";
 import { needProblems } from "./need.ts";
 import { pairProblems } from "./pairs.ts";
+import { passkeyProblems } from "./passkeys.ts";
 import { assuranceProblems, notifyGroupProblems, slackGroupProblems, verifiedApproverProblems } from "./people.ts";
 import { pluginProblems } from "./plugins.ts";
 import { reasonProblems, ticketProblems } from "./reason.ts";
@@ -84,6 +85,7 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
       groups: facts.policy.groups,
       requesters: rule.match.groups,
     }),
+    ...passkeyProblems(requirement, approvalsPath, facts),
     ...notifyGroupProblems(requirement, approvalsPath, facts.policy.groups),
     ...(requirement.tickets ?? []).flatMap((ticket) => ticketProblems(ticket, [...approvalsPath, "ticket"])),
   ];

@@ -1,10 +1,11 @@
-// Merges two sets of vote conditions (assurance, fresh sign-in, hours) into one that satisfies both.
+// Merges two sets of vote conditions (assurance, fresh sign-in, passkey, hours) into one that satisfies both.
 // Lists of `acr` values without a common member refuse the request, because an empty list would require nothing.
 
 import { distinctBy } from "../../core/lists.ts";
 import type { Assurance } from "../../core/person.ts";
 import type { ApproverHours, StepUp, VoteConditions } from "../../core/policy/policy.ts";
 import { isAtLeast, minAssurance } from "../quorum/assurance.ts";
+import { insistsOnSignIn } from "../quorum/passkeys.ts";
 import { hasSameConditions } from "../quorum/vote-conditions.ts";
 
 export function stricterVoteConditions(a: VoteConditions, b: VoteConditions): VoteConditions {
@@ -14,8 +15,16 @@ export function stricterVoteConditions(a: VoteConditions, b: VoteConditions): Vo
   return {
     ...(assurance === undefined ? {} : { assurance }),
     ...(stepUp === undefined ? {} : { stepUp }),
+    ...stricterPasskeyConditions(a, b),
     ...(hours.length === 0 ? {} : { hours }),
   };
+}
+
+/** A passkey stands in for the fresh sign-in only if each side that demands one says so. */
+function stricterPasskeyConditions(a: VoteConditions, b: VoteConditions): VoteConditions {
+  const passkey = a.passkey ?? b.passkey;
+  const passkeyMeetsStepUp = (a.passkeyMeetsStepUp ?? b.passkeyMeetsStepUp) && ![a, b].some(insistsOnSignIn);
+  return { ...(passkey && { passkey }), ...(passkeyMeetsStepUp && { passkeyMeetsStepUp }) };
 }
 
 /** Whether a vote that meets the conditions `met` always meets `other` too. */
@@ -31,10 +40,13 @@ function withoutAssurance({ assurance: _, ...others }: VoteConditions): VoteCond
 }
 
 /** Returns the conditions that concern only a rule's own votes. */
-export function pickStepUpConditions({ assurance, stepUp }: VoteConditions): VoteConditions {
+export function pickStepUpConditions(conditions: VoteConditions): VoteConditions {
+  const { assurance, stepUp, passkey, passkeyMeetsStepUp } = conditions;
   return {
     ...(assurance === "linked-step-up" ? { assurance } : {}),
     ...(stepUp === undefined ? {} : { stepUp }),
+    ...(passkey && { passkey }),
+    ...(passkeyMeetsStepUp && { passkeyMeetsStepUp }),
   };
 }
 

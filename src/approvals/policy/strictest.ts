@@ -66,8 +66,8 @@ function withoutRedundantConditions(requirement: Requirement): Requirement {
 }
 
 /**
- * A rule's votes when another rule also applies. A fresh sign-in is required only of the votes for its own rule; all
- * other conditions apply to every vote.
+ * A rule's votes when another rule also applies. A fresh sign-in or a passkey is required only of the votes for its own
+ * rule; all other conditions apply to every vote.
  */
 function needWithSharedConditions(rule: Requirement, other: Requirement): Need {
   return withVoteConditions(rule, (cast) => stricterVoteConditions(cast, pickSharedConditions(other)));

@@ -10,7 +10,7 @@ import type { Eligibility } from "../lifecycle/events.ts";
 /** The IdP's clock may be this far ahead of ours. A sign-in dated further in the future proves nothing. */
 const clockSkewMs = 30_000;
 
-export type AssuranceDemands = Pick<Requirement, "assurance" | "stepUp">;
+export type AssuranceDemands = Pick<Requirement, "assurance" | "stepUp" | "passkey" | "passkeyMeetsStepUp">;
 
 export function isAtLeast(assurance: Assurance, min: Assurance): boolean {
   return assurances.indexOf(assurance) >= assurances.indexOf(min);
@@ -40,12 +40,16 @@ export function meetsAssurance(demands: AssuranceDemands, assurance: Assurance):
   return isAtLeast(assurance, isAtLeast(min, "linked") ? "linked" : min);
 }
 
-/** Whether a vote was cast with the required assurance. Votes older than account linking have none. */
+/** Whether a vote was cast with the required assurance and proof. Votes older than account linking have none. */
 export function voteMeetsAssurance(
   demands: AssuranceDemands,
-  vote: Pick<Vote, "assurance" | "stepUp" | "at">,
+  vote: Pick<Vote, "assurance" | "stepUp" | "passkey" | "at">,
 ): boolean {
   const { assurance = "none", stepUp: proof, at } = vote;
+  const isSigned = vote.passkey !== undefined;
+  if (demands.passkey === true && !isSigned) return false;
+  if (demands.passkeyMeetsStepUp === true && isSigned) return meetsAssurance(demands, assurance);
+
   if (demands.stepUp !== undefined && !meetsStepUp(demands.stepUp, proof, at)) return false;
   const isFresh = proof !== undefined && isAtLeast(assurance, "linked");
   return isAtLeast(isFresh ? "linked-step-up" : assurance, minAssurance(demands));

@@ -74,6 +74,8 @@ function invalidApprovalReason(request: RequestWithRequirement, vote: Vote, elig
       ? "is in a group that can approve it only by Slack's user groups"
       : groupsExpiredReason;
   if (!isOpenAt(requirement.hours ?? [], vote.at)) return "voted outside the hours that the policy now sets";
+  if (requirement.passkey === true && vote.passkey === undefined)
+    return "voted without the passkey that the policy now needs";
   return voteMeetsAssurance(requirement, vote) ? null : "voted without the fresh sign-in that the policy now needs";
 }
 

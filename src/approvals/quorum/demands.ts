@@ -8,9 +8,11 @@ import { formatApproverHours } from "./hours.ts";
 /** One string per demand, so two requirements can be compared demand by demand. */
 export function describeDemands(requirement: Requirement): readonly string[] {
   const { assurance = "none", stepUp, hours = [], tickets = [], vetoGroups } = requirement;
+  const orPasskey = requirement.passkeyMeetsStepUp === true ? " (or a passkey)" : "";
   return [
-    ...(assurance === "none" ? [] : [`assurance ${assurance}`]),
-    ...(stepUp === undefined ? [] : [formatStepUp(stepUp)]),
+    ...(assurance === "none" ? [] : [`assurance ${assurance}${assurance === "linked-step-up" ? orPasskey : ""}`]),
+    ...(stepUp === undefined ? [] : [`${formatStepUp(stepUp)}${orPasskey}`]),
+    ...(requirement.passkey === true ? ["a passkey"] : []),
     ...hours.map((windows) => `hours ${formatApproverHours([windows])}`),
     ...tickets.map(({ pattern }) => `a ticket ${pattern}`),
     ...formatReasonRule(requirement.reasonToAsk, "a reason to ask"),

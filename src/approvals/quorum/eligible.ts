@@ -11,6 +11,7 @@ import type { Eligibility } from "../lifecycle/events.ts";
 import { approvingVoters, solveQuorum } from "./counting-votes.ts";
 import { formatRemainingNeed } from "./format-need.ts";
 import { isOwnRequest } from "./own-request.ts";
+import { modesOpenTo } from "./passkeys.ts";
 import { canHelp, openPart, solveNeed, type Voter } from "./quorum.ts";
 import { listVoteModes } from "./vote-conditions.ts";
 import { potentialSlots, votingRights } from "./voting-rights.ts";
@@ -48,9 +49,11 @@ export function findEligibleApprovers(request: Request, candidates: readonly Can
   const voters = approvingVoters(request, eligibilities);
   const open = openPart(requirement.need, voters);
   const voted = new Set(voters.map((voter) => voter.human));
+  const modes = listVoteModes(requirement);
   const others = candidates.filter(
-    ({ person, active, alsoKnownAs = [] }) =>
+    ({ person, active, alsoKnownAs = [], lacksPasskey }) =>
       active &&
+      modesOpenTo({ lacksPasskey }, modes).length > 0 &&
       ![person.human, ...alsoKnownAs].some((id) => voted.has(id)) &&
       !isOwnRequest(request, person.human, alsoKnownAs),
   );
@@ -58,8 +61,9 @@ export function findEligibleApprovers(request: Request, candidates: readonly Can
   const withSlots = others.map((candidate) => ({ candidate, places: slotsOf(candidate) }));
   const helps = cachedCanHelp(open, voters);
   const helpers = withSlots.filter(({ places }) => helps(places));
-  const modes = listVoteModes(requirement);
-  const slotsForGroups = (groups: readonly GroupName[]) => ({ groups: modes.flatMap(({ as }) => as(groups)) });
+  const slotsForGroups = (groups: readonly GroupName[], ways = modes) => ({
+    groups: ways.flatMap(({ as }) => as(groups)),
+  });
   const approvers = onePerHuman(helpers.map(({ candidate }) => candidate));
   const approversFor = (alternative: Need) => {
     const helpsAlternative = cachedCanHelp(openPart(alternative, voters), voters);
@@ -74,7 +78,7 @@ export function findEligibleApprovers(request: Request, candidates: readonly Can
   const unsure = others.filter(
     (c) =>
       !approvers.has(c.person.human) &&
-      canHelp(open, voters, slotsForGroups(votingRights(request, c.person.human, c).all)),
+      canHelp(open, voters, slotsForGroups(votingRights(request, c.person.human, c).all, modesOpenTo(c, modes))),
   );
   const counts = {
     able: easiest.size,
@@ -106,10 +110,10 @@ const nothingMore: EligibleApprovers = {
 function cachedSlots(request: Request & { readonly requirement: Requirement }): (candidate: Candidate) => Slots {
   const cache = new Map<string, Slots>();
   return (candidate) => {
-    const { person, groups, weakGroups, assurance, delegated } = candidate;
+    const { person, groups, weakGroups, assurance, lacksPasskey, delegated } = candidate;
     // Whether a delegation counts depends on who holds it.
     if (delegated !== undefined) return potentialSlots(request, person.human, candidate);
-    const rights = { groups, weakGroups, assurance };
+    const rights = { groups, weakGroups, assurance, lacksPasskey };
     return getOrCompute(cache, JSON.stringify(rights), () => potentialSlots(request, person.human, rights));
   };
 }

@@ -2,8 +2,9 @@
 
 import type { Requirement } from "../../core/policy/policy.ts";
 import { formatDurationInOneUnit } from "../../core/time/duration.ts";
-import { minAssurance } from "./assurance.ts";
+import { requiresLinkedAccount } from "./assurance.ts";
 import { formatApproverHours } from "./hours.ts";
+import { demandsFreshSignIn, insistsOnSignIn } from "./passkeys.ts";
 import { needGroups } from "./quorum.ts";
 import { listVoteModes, type VoteMode } from "./vote-conditions.ts";
 
@@ -24,13 +25,15 @@ function approvalLabel({ need }: Requirement): string {
 
 function formatVoteConditions(requirement: Requirement, label: string): readonly string[] {
   const { stepUp } = requirement;
-  const min = minAssurance(requirement);
   const lines: string[] = [];
-  if (stepUp !== undefined)
-    lines.push(`${label} needs a fresh sign-in, at most ${formatDurationInOneUnit(stepUp.maxAgeMs)} old.`);
-  else if (min === "linked-step-up") lines.push(`${label} needs a fresh sign-in.`);
-  else if (min === "linked") lines.push("Only people who are signed in can approve (`/ops login`).");
-  if (min === "linked" || min === "linked-step-up") lines.push("Slack's user groups do not count for it.");
+  if (requirement.passkey === true) lines.push(`${label} needs a passkey, on the web page.`);
+
+  const age = stepUp === undefined ? "" : `, at most ${formatDurationInOneUnit(stepUp.maxAgeMs)} old`;
+  if (insistsOnSignIn(requirement)) lines.push(`${label} needs a fresh sign-in${age}.`);
+  else if (demandsFreshSignIn(requirement) && requirement.passkey !== true)
+    lines.push(`${label} needs a passkey, on the web page, or a fresh sign-in${age}.`);
+  else if (requiresLinkedAccount(requirement)) lines.push("Only people who are signed in can approve (`/ops login`).");
+  if (requiresLinkedAccount(requirement)) lines.push("Slack's user groups do not count for it.");
   return lines;
 }
 

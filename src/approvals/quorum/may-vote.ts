@@ -26,7 +26,7 @@ export interface Ballot {
 
 type Facts = Pick<LifecycleContext, "now" | "eligibilities">;
 
-/** Returns null if the person may cast this vote. The fresh sign-in is checked last, by `checkFreshSignIn`. */
+/** Returns null if the person may cast this vote. Its sign-in or passkey is checked last, by `checkApprovalProof`. */
 export function checkVote(request: Request, ballot: Ballot, { now, eligibilities }: Facts): Refusal | null {
   const { requirement } = request;
   const { human, choice, action = choice } = ballot;

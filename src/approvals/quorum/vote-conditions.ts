@@ -1,4 +1,4 @@
-// Tracks the conditions on each vote (assurance, fresh sign-in, hours) when rules demand different ones.
+// Tracks the conditions on each vote (assurance, fresh sign-in, passkey, hours) when rules demand different ones.
 // Only people whose vote a rule needs must meet that rule's conditions.
 
 import { asGroupName, type GroupName } from "../../core/ids.ts";
@@ -18,10 +18,13 @@ export function votesIn(need: Need): readonly Votes[] {
   return need.kind === "votes" ? [need] : need.of.flatMap(votesIn);
 }
 
-export function voteConditionsOf({ assurance, stepUp, hours }: VoteConditions): VoteConditions {
+export function voteConditionsOf(conditions: VoteConditions): VoteConditions {
+  const { assurance, stepUp, passkey, passkeyMeetsStepUp, hours } = conditions;
   return {
     ...(assurance === undefined ? {} : { assurance }),
     ...(stepUp === undefined ? {} : { stepUp }),
+    ...(passkey && { passkey }),
+    ...(passkeyMeetsStepUp && { passkeyMeetsStepUp }),
     ...(hours === undefined ? {} : { hours }),
   };
 }
@@ -62,7 +65,7 @@ export interface VoteMode {
 export function listVoteModes(requirement: Requirement): readonly VoteMode[] {
   const casts = votesIn(requirement.need).flatMap(({ cast }) => cast ?? []);
   if (casts.length === 0) return [{ asked: requirement, only: (need) => need, as: (groups) => groups }];
-  const { assurance: _, stepUp: __, hours: ___, ...others } = requirement;
+  const { assurance, stepUp, passkey, passkeyMeetsStepUp, hours, ...others } = requirement;
   return distinctBy(casts, voteConditionsKey).map((cast) => {
     const only = (need: Need): Need => votesWithConditions(need, cast);
     const asked = { ...others, ...cast, need: only(requirement.need) };

@@ -7,6 +7,7 @@ import type { Request } from "../../core/records/request.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
 import { type AssuranceDemands, meetsAssurance, verifiedGroups } from "./assurance.ts";
 import { isOwnRequest } from "./own-request.ts";
+import { modesOpenTo } from "./passkeys.ts";
 import type { Voter } from "./quorum.ts";
 import { listVoteModes, type VoteMode } from "./vote-conditions.ts";
 
@@ -71,9 +72,10 @@ interface VoterModes {
 export function potentialSlots(
   request: RequestParties & { readonly requirement: Requirement },
   human: HumanId,
-  eligibility: Memberships & Pick<Eligibility, "assurance">,
+  eligibility: Memberships & Pick<Eligibility, "assurance" | "lacksPasskey">,
 ): Pick<Voter, "groups" | "delegated"> {
-  const ways = listVoteModes(request.requirement).filter(({ asked }) => meetsAssurance(asked, eligibility.assurance));
+  const modes = modesOpenTo(eligibility, listVoteModes(request.requirement));
+  const ways = modes.filter(({ asked }) => meetsAssurance(asked, eligibility.assurance));
   return fillableSlots(request, { human, eligibility, ways });
 }
 

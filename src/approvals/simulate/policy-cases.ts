@@ -45,6 +45,8 @@ function requirementDifferences(
     ),
     ...fieldDifference("rules", formatSorted(expect.rules), formatSorted(decision.rules)),
     ...fieldDifference("stepUp", expect.stepUp, requirement.stepUp !== undefined),
+    ...fieldDifference("passkey", expect.passkey, requirement.passkey === true),
+    ...fieldDifference("passkeyMeetsStepUp", expect.passkeyMeetsStepUp, requirement.passkeyMeetsStepUp === true),
     ...fieldDifference("assurance", expect.assurance, requirement.assurance ?? "none"),
     ...fieldDifference("ticket", expect.ticket, (requirement.tickets ?? []).length > 0),
     ...fieldDifference("veto", formatSorted(expect.veto), formatSorted(requirement.vetoGroups)),
@@ -88,9 +90,10 @@ function formatDecisionOutcome(decision: Decision): string {
   }
 }
 
-function formatFurtherDemands({ stepUp, assurance, tickets = [] }: Requirement): string {
+function formatFurtherDemands({ stepUp, passkey, assurance, tickets = [] }: Requirement): string {
   const more = [
     ...(stepUp === undefined ? [] : ["a fresh sign-in"]),
+    ...(passkey === undefined ? [] : ["a passkey"]),
     ...(assurance === undefined ? [] : [`assurance ${assurance}`]),
     ...(tickets.length === 0 ? [] : ["a ticket"]),
   ];

@@ -13,6 +13,7 @@ import { decidePolicy } from "../policy/policy.ts";
 import { meetsAssurance, verifiedGroups } from "../quorum/assurance.ts";
 import { withPlaceholderVoters } from "../quorum/feasibility.ts";
 import { formatMissingApprovals } from "../quorum/format-need.ts";
+import { demandsTwoProofs, modesOpenTo } from "../quorum/passkeys.ts";
 import { solveNeed } from "../quorum/quorum.ts";
 import { listVoteModes, votesIn } from "../quorum/vote-conditions.ts";
 
@@ -36,10 +37,8 @@ export function knownRequesters(
   const groupsByUser = new Map<string, GroupName[]>([[outsider, []]]);
   const join = (target: typeof groupsByUser, who: string, group: GroupName) =>
     target.set(who, [...(target.get(who) ?? []), group]);
-  const idpMemberCount = 1 + Math.max(0, ...policy.rules.map(countRequiredVotes)) * 2;
   for (const { name, members: listed, idpGroups = [] } of policy.groups) {
-    const unknown =
-      idpGroups.length === 0 ? [] : Array.from({ length: idpMemberCount }, (_, at) => `member ${at} of ${name}`);
+    const unknown = idpGroups.length === 0 ? [] : placeholderMembers({ policy }, name);
     for (const who of [...(members.get(name) ?? listed), ...unknown]) {
       join(groupsByUser, who, name);
       if (listed.includes(who) || unknown.includes(who)) join(verifiedGroupsByUser, who, name);
@@ -64,6 +63,12 @@ export function knownRequesters(
   });
 }
 
+/** Enough people for any rule, for a group whose members are not known. */
+export function placeholderMembers({ policy }: Pick<Settings, "policy">, group: string): readonly string[] {
+  const length = 1 + Math.max(0, ...policy.rules.map(countRequiredVotes)) * 2;
+  return Array.from({ length }, (_, at) => `member ${at} of ${group}`);
+}
+
 function countRequiredVotes({ effect }: Rule): number {
   return effect.kind === "approvals" ? votesIn(effect.requirement.need).reduce((sum, { count }) => sum + count, 0) : 0;
 }
@@ -83,7 +88,7 @@ export function matchingRequesters(match: Match, people: readonly PolicyRequeste
   );
 }
 
-function distinctByGroups(
+export function distinctByGroups(
   people: readonly PolicyRequester[],
   namedUsers: readonly string[] = [],
 ): readonly PolicyRequester[] {
@@ -92,11 +97,15 @@ function distinctByGroups(
   return distinctBy(people, key);
 }
 
-/** Returns the approvals that would still be missing if everybody but the requester approved, or null. */
+/**
+ * Returns the approvals that would still be missing if everybody but the requester approved, or null. `signers` are the
+ * user ids with a passkey. Default: everybody.
+ */
 export function missingApprovals(
   requirement: Requirement,
   requester: PolicyRequester,
   people: readonly PolicyRequester[],
+  signers?: ReadonlySet<string>,
 ): string | null {
   const others = people.filter(({ userId }) => userId !== requester.userId);
   const byHuman = new Map(others.map((who) => [asHumanId(who.userId), who]));
@@ -105,10 +114,14 @@ export function missingApprovals(
     [...byHuman].map(([human, { groups }]) => ({ human, groups })),
   );
   // All people have the same assurance here.
-  const modes = listVoteModes(requirement).filter(({ asked }) => meetsAssurance(asked, requester.assurance));
-  const countedVoters = (modes.length === 0 ? [] : voters).map(({ human, groups }) => {
+  const modes = listVoteModes(requirement).filter(
+    ({ asked }) => meetsAssurance(asked, requester.assurance) && !demandsTwoProofs(asked),
+  );
+  const countedVoters = voters.flatMap(({ human, groups }) => {
+    const ways = modesOpenTo({ lacksPasskey: signers?.has(human) === false }, modes);
+    if (ways.length === 0) return [];
     const eligibility = { groups, weakGroups: byHuman.get(human)?.weakGroups ?? [] };
-    return { human, groups: modes.flatMap(({ asked, as }) => as(verifiedGroups(asked, eligibility))) };
+    return { human, groups: ways.flatMap(({ asked, as }) => as(verifiedGroups(asked, eligibility))) };
   });
   const { met, missing } = solveNeed(requirement.need, countedVoters);
   return met ? null : formatMissingApprovals(missing);
@@ -142,7 +155,7 @@ export function timesToTry({ policy }: Settings, now: number): readonly number[]
   return Array.from({ length: hasHours ? 7 * 24 : 1 }, (_, hour) => now + hour * hourMs);
 }
 
-function decideApply({ policy }: Settings, who: PolicyRequester, now: number): Decision {
+export function decideApply({ policy }: Settings, who: PolicyRequester, now: number): Decision {
   const verb = "policy apply";
   const risks = ["policy-change"] as const;
   return decidePolicy(policy, {

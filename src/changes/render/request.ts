@@ -269,12 +269,13 @@ export function voteParts(request: Request): readonly Piece[] {
 function votePart(vote: Vote): Piece {
   const reason = vote.reason === null ? "" : `: “${visible(vote.reason)}”`;
   const signInNote = vote.stepUp === undefined ? "" : " with a fresh sign-in";
+  const signedNote = vote.passkey === undefined ? "" : ", signed with a passkey";
   return {
     kind: "text",
     icon: vote.choice === "approve" ? "ok" : "stop",
     text: [
       person(vote.voter.userId),
-      vote.choice === "approve" ? ` approved${signInNote}` : " denied",
+      vote.choice === "approve" ? ` approved${signInNote}${signedNote}` : ` denied${signedNote}`,
       ...answerAgeText(vote),
       reason,
     ],

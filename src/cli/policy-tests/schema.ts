@@ -97,6 +97,8 @@ const approvals = s.object("It needs approvals. What is left out is not compared
   need: s.text("Whose approvals, in the words of `why`: `1 of platform and 1 of payments-leads`."),
   rules: s.names("All the rules that need approvals, in any order."),
   stepUp: s.flag("Whether each approval needs a fresh sign-in."),
+  passkey: s.flag("Whether a rule demands a passkey for its approvals."),
+  passkeyMeetsStepUp: s.flag("Whether a passkey meets every demand for a fresh sign-in."),
   assurance: assurance("How surely the bot must know the approvers."),
   ticket: s.flag("Whether a ticket is needed."),
   veto: s.names("Groups. One denial from any of their members ends the request."),

@@ -47,6 +47,8 @@ export const policyApply = defineChange({
     const isRenamed = offered.source.installation !== policyFile.inForce().source.installation;
     const refusal = isRenamed ? await checkNoGrants(grants) : null;
     if (refusal !== null) return refusal;
+    const lockout = offered.digest === policyFile.inForce().digest ? null : await policyFile.checkPasskeys(offered);
+    if (lockout !== null) return lockout;
     const replaced = await policyFile.replacedClusters();
     const clusterChanges = await policyFile.clusterChanges(offered, replaced);
     const endingFreezes = endingFreezeNames(clusterChanges, approved);

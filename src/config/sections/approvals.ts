@@ -120,6 +120,10 @@ export const approvals = s.object(
         default: [],
       }),
     }),
+    passkey: s.flag("Each approval must be signed with a passkey, on the web page. A denial need not. It needs `web`."),
+    passkeyMeetsStepUp: s.flag(
+      "An approval that is signed with a passkey meets this rule's `stepUp` and `assurance: linked-step-up`. It needs `web`.",
+    ),
     hours: s.list("When people can approve: in any of these hours. They can deny at any time.", weekly, {
       minItems: 1,
     }),
@@ -149,7 +153,7 @@ export function toRequirement(parsed: s.ValueOf<typeof approvals>, context: Appr
     hours,
     ...remaining
   } = settings;
-  const { notifyChannels, notifyUsers, notifyGroups, ...others } = remaining;
+  const { notifyChannels, notifyUsers, notifyGroups, passkey, passkeyMeetsStepUp, ...others } = remaining;
   const overrides = {
     ...(denials !== undefined && { denyThreshold: denials }),
     ...(expiresInMs !== undefined && { expiresInMs }),
@@ -169,6 +173,8 @@ export function toRequirement(parsed: s.ValueOf<typeof approvals>, context: Appr
     tell: notifyChannels,
     ...(notifyUsers && { tellPeople: notifyUsers }),
     ...(notifyGroups && { tellGroups: notifyGroups }),
+    ...(passkey === true && { passkey }),
+    ...(passkeyMeetsStepUp === true && { passkeyMeetsStepUp }),
     ...(ticket && { tickets: [{ ...ticket, link: ticket.link ?? null }] }),
     ...(remind !== undefined && escalate !== undefined && { rings: [remind, escalate] as const }),
     ...(hours && { hours: [hours.map((entry) => weeklyWindow(entry, context.zone))] }),

@@ -347,6 +347,7 @@ export interface PolicyFacts {
   readonly params?: Readonly<Record<string, readonly string[]>>;
   /** The issuer of the sign-in. Absent if there is none or it is unknown. */
   readonly issuer?: string;
+  readonly hasWebPage?: boolean;
   /** Names of the accounts. */
   readonly accounts?: readonly string[];
   /** Client ids of the agents that the configuration names. */

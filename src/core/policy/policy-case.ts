@@ -68,6 +68,8 @@ export type Expectation =
       /** All rules that require approvals, in any order. */
       readonly rules?: readonly string[];
       readonly stepUp?: boolean;
+      readonly passkey?: boolean;
+      readonly passkeyMeetsStepUp?: boolean;
       readonly assurance?: Assurance;
       readonly ticket?: boolean;
       readonly veto?: readonly string[];

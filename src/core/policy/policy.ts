@@ -37,7 +37,7 @@ export type Need =
   | { readonly kind: "each"; readonly of: readonly Need[] };
 
 /** The conditions on a vote besides who casts it. */
-export type VoteConditions = Pick<Requirement, "assurance" | "stepUp" | "hours">;
+export type VoteConditions = Pick<Requirement, "assurance" | "stepUp" | "passkey" | "passkeyMeetsStepUp" | "hours">;
 
 /** Fields that a rule may leave to the policy's `defaults`. */
 export type Defaulted = "denyThreshold" | "expiresInMs" | "startWithinMs";
@@ -83,6 +83,10 @@ export interface Requirement {
   readonly assurance?: Assurance;
   /** Each vote needs a fresh sign-in of its own. Absent: none. */
   readonly stepUp?: StepUp;
+  /** Each approval must be signed with a passkey of its voter. */
+  readonly passkey?: true;
+  /** A signed approval needs no fresh sign-in. Its voter still needs a linked account. */
+  readonly passkeyMeetsStepUp?: true;
   /** When approvals are accepted. The time must be within every entry. Absent: at any time. */
   readonly hours?: readonly ApproverHours[];
 }

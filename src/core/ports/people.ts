@@ -26,6 +26,8 @@ export interface People {
    * now are left out. Absent if delegation is not possible.
    */
   findDelegates?(groups: readonly GroupName[]): Promise<readonly Person[]>;
+  /** The owners of the passkeys that work at the web page's address, once for each key. Absent without the page. */
+  passkeyOwners?(): Promise<readonly PersonRef[]>;
   /** Drops these people and groups from the cache, so that the next lookup asks the directory. */
   forget?(userIds: readonly string[], groups: readonly GroupName[]): void;
   /** The id of a channel by its name or id; refuses when the bot sees none. Absent where channels are not looked up. */

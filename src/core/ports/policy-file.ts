@@ -39,6 +39,8 @@ export interface PolicyFile {
   isSame(source: JsonObject, policy: PolicyText): boolean;
   /** What this policy would make easier or harder than the one in force. Absent if the two can't be compared. */
   effects(policy: PolicyText): Promise<PolicyEffects | undefined>;
+  /** Refuses if too few people have the passkeys that this policy demands for changing it. */
+  checkPasskeys(policy: PolicyText): Promise<Refusal | null>;
   /** Checks each cluster's identity, and returns the names under which a different cluster than the accepted one answered. */
   replacedClusters(): Promise<readonly ReplacedCluster[]>;
   /** What each cluster would keep and lose if this policy and these clusters were accepted. */

@@ -13,6 +13,7 @@ import type { ApprovalStatus, InvolvedPeople } from "../../core/ports/requests.t
 import type { AccessConfig } from "../../core/records/access.ts";
 import { activeVotes, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { markMissingPasskeys } from "./passkey-owners.ts";
 
 /** Everybody in the groups that a requirement names. */
 export async function candidatesFor(people: People, requirement: Requirement): Promise<readonly Candidate[] | Refusal> {
@@ -74,7 +75,7 @@ export async function listCandidates(
   for (const person of [...voters, also])
     if (person !== null && !isRefusal(person) && !known.has(person.human))
       known.set(person.human, { person: toPersonRef(person), ...eligibilityOf(person) });
-  return [...known.values()];
+  return markMissingPasskeys(people, requirement, [...known.values()]);
 }
 
 /** Adds these people. Where anybody may approve, they can be in no group that the requirement names. */
@@ -134,7 +135,7 @@ export async function possibleApprovers(
   const beneficiary = grantee === null ? {} : { beneficiary: toPersonRef(grantee) };
   const request = { requirement, requester: toPersonRef(asker), authors: [], ...beneficiary };
   const user = isGrant ? clusterUsers[gains ?? asker.account.userId] : undefined;
-  const eligible = candidates.filter(
+  const eligible = (await markMissingPasskeys(people, requirement, candidates)).filter(
     (candidate) =>
       candidate.active &&
       (user === undefined || clusterUsers[candidate.person.userId] !== user) &&

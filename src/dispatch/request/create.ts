@@ -9,6 +9,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { checkDemandedUndo } from "../decide/demanded-undo.ts";
 import { votersFor } from "../decide/eligibility.ts";
 import { followMerges } from "../decide/incident-guard.ts";
+import { findPasskeyOwners } from "../decide/passkey-owners.ts";
 import type { Deps } from "../deps.ts";
 import { cardContext } from "../lookups/for-card.ts";
 import { withFirstCall } from "./calls.ts";
@@ -72,6 +73,7 @@ async function open(deps: Deps, input: NewRequest): Promise<ReturnType<typeof op
     question: input.question,
     requirement,
     people,
+    passkeyOwners: await findPasskeyOwners(deps.people, requirement),
     askedIn: input.askedIn,
     card: { channelId: cardChannel(deps, input), ts: null },
     deliveryKey: input.deliveryKey,

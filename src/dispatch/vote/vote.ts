@@ -31,6 +31,7 @@ import { recheckIncidentPowers } from "../request/powers.ts";
 import { transition } from "../request/transition.ts";
 import { findCardHold } from "../undelivered/held-card.ts";
 import { isOwnButton, isOwnCard, readCardValue } from "./own-buttons.ts";
+import { checkKeyNotRemoved, lacksDemandedPasskey, withPageLink } from "./passkey-vote.ts";
 import { voteDemands } from "./vote-demands.ts";
 import { isVoteToken, type TokenSubject, voteToken } from "./vote-token.ts";
 
@@ -243,6 +244,7 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
   const { origin, choice } = input;
   const unproven = origin.web && checkProof(origin, { kind: "vote", choice }, await voteDemands(deps, request, voter));
   const stepUp = origin.web?.kind === "sign-in" ? origin.web.signIn : proof;
+  const passkey = origin.web?.kind === "passkey" ? origin.web.passkey : undefined;
   const event = {
     kind: "vote",
     by: voter,
@@ -253,6 +255,8 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
     digest: request.plan.digest,
     nonce: request.nonce,
     webProof: origin.web?.kind,
+    passkey,
+    lacksPasskey: await lacksDemandedPasskey(deps, request, voter),
     ...(stepUp === undefined ? {} : { stepUp }),
   } as const;
 
@@ -260,9 +264,11 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
   const voted = await transition(deps, request.id, event, {
     known: request,
     byUserId: voter.account.userId,
-    also: async (tx) => unproven ?? checkFirstDelivery(tx, origin.deliveryKey, deps.clock),
+    also: async (tx) =>
+      unproven ?? (await checkKeyNotRemoved(tx, passkey)) ?? checkFirstDelivery(tx, origin.deliveryKey, deps.clock),
   });
-  return isRefusal(voted) && voted.code === "step-up-required" ? (unproven ?? voted) : voted;
+  const lacksProof = isRefusal(voted) && (voted.code === "step-up-required" || voted.code === "passkey-required");
+  return lacksProof ? (unproven ?? withPageLink(deps, request, voted)) : voted;
 }
 
 export function voteRecordedMessage(request: Request, choice: "approve" | "deny"): Message {
