@@ -6,7 +6,7 @@ import { features } from "../../src/app/features.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import { message } from "../../src/core/messages/message.ts";
-import type { Person } from "../../src/core/person.ts";
+import { type Person, toPersonRef } from "../../src/core/person.ts";
 import type { VoteInput } from "../../src/core/ports/surface.ts";
 import { activeVotes, type Request } from "../../src/core/records/request.ts";
 import { refuse } from "../../src/core/refusal.ts";
@@ -162,4 +162,30 @@ test("a vote is answered once it is recorded; whom the card names beside it is l
   await asked.promise;
   const now = (await deps.store.requests.get(request.id)) ?? assert.fail();
   assert.equal(activeVotes(now).length, 1);
+});
+
+test("a signature makes no vote if its key was removed after it was verified", async (t) => {
+  const request = pending(makeRequirement(votes(1, "platform")));
+  const deps = await stored(t, request, { config: { identity: null } } as Partial<Deps>);
+  const { id, version, plan } = request;
+  const signed = { request: id, version, digest: plan.digest, choice: "approve", userId: "ann", nonce: "n" } as const;
+  const assertion = { key: "k", authenticatorData: "a", clientDataJSON: "c", signature: "s" };
+  const web = { kind: "passkey", passkey: { ...assertion, statement: { kind: "vote", ...signed } } } as const;
+  const input = inputFor(request);
+
+  async function voteWithKey(removedAt: number | null) {
+    const key = {
+      id: "k",
+      publicKey: "",
+      origin: "",
+      owner: toPersonRef(voter),
+      request: id,
+      enrolledAt: 0,
+      removedAt,
+    };
+    await deps.store.transact((tx) => tx.passkeys.put(key));
+    const reply = await vote(deps, voter, { ...input, origin: { ...input.origin, web } });
+    return reply.kind === "refusal" ? reply.refusal.code : "cast";
+  }
+  assert.deepEqual([await voteWithKey(start), await voteWithKey(null)], ["passkey-refused", "cast"]);
 });

@@ -48,6 +48,7 @@ export const slowFiles: readonly string[] = [
   "test/audit/pruned-proofs.test.ts",
   "test/audit/pruning-resume.test.ts",
   "test/audit/pruning.test.ts",
+  "test/audit/signatures.test.ts",
   "test/audit/stored-tree.test.ts",
   "test/audit/tamper.test.ts",
   "test/changes/policy.test.ts",
