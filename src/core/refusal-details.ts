@@ -1,7 +1,7 @@
 // Defines the facts that only some refusals have. Code reads them. They are never stored, logged or given to a plugin.
 
 import type { Edits } from "./records/edit.ts";
-import type { ProofDemands } from "./records/web.ts";
+import type { ProofDemands } from "./records/proof-demands.ts";
 
 /**
  * A refusal has at most one of each kind. It gathers several on its way up: a cluster names a missing right, `apply` adds

@@ -13,6 +13,7 @@ import type { Ping } from "./pings.ts";
 import type { PodCommandsConfig } from "./pod-commands.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 import type { Place } from "./question-types.ts";
+import type { StepUp } from "./step-up.ts";
 
 export type { ImpliedQuestion, Place, Question, StepQuestion } from "./question-types.ts";
 export type { PolicyRequester } from "./requester.ts";
@@ -94,19 +95,7 @@ export interface Requirement {
 /** Any one of these weekly windows is enough. */
 export type ApproverHours = readonly WeeklyWindow[];
 
-/** What a fresh sign-in must show: OpenID Connect Core 1.0, sections 2 and 3.1.2.1. */
-export interface StepUp {
-  /** `auth_time` no older than this. */
-  readonly maxAgeMs: number;
-  /** `acr` must be one of these. An empty list accepts any. */
-  readonly acr: readonly string[];
-  /** `amr` must include all of these. */
-  readonly amr: readonly string[];
-  /** Set if combined rules require `acr` lists with no value in common, which no sign-in can meet. */
-  readonly impossible?: true;
-  /** Alternatives for one voter. Each is enough too, because the vote then counts for some of the rules. */
-  readonly otherwise?: readonly StepUp[];
-}
+export type { StepUp };
 
 export interface TicketRule {
   /** RE2 syntax. Its match in the reason is the ticket's id. */

@@ -1,9 +1,8 @@
 // Types for the web page: who is at the browser, what they ask for, and how they proved it.
 
 import type { HumanId, RequestId } from "../ids.ts";
-import type { Digest } from "../json/digest.ts";
-import type { StepUp } from "../policy/policy.ts";
 import type { PasskeyProof } from "./passkey.ts";
+import type { ProofDemands } from "./proof-demands.ts";
 import type { StepUpProof } from "./types/request.ts";
 
 /** `cookie` only reads, denies and halts. The others were made and used up for exactly one action. */
@@ -34,16 +33,7 @@ export type WebAction =
     }
   | { readonly kind: "kubeconfig"; readonly grant: RequestId };
 
-/** What dispatch asks for when a cookie is not enough. */
-export interface ProofDemands {
-  /** What the person confirms, in a sentence. */
-  readonly title: string;
-  readonly ways: readonly ("passkey" | "sign-in")[];
-  /** What a rule demands of the sign-in. Null: only that it is fresh. */
-  readonly stepUp: StepUp | null;
-  /** For a vote: the digest of the plan, which the passkey signs. */
-  readonly digest: Digest | null;
-}
+export type { ProofDemands };
 
 export interface WebSession {
   readonly userId: string;
