@@ -303,6 +303,7 @@ function jobHandlers(commandDeps: CommandDeps): Dispatch["jobs"] {
       await runReviewJob(deps, job);
       return undefined;
     },
+    pager: async (job, signal) => (await import("../dispatch/pager/job.ts")).callPager(deps, job, signal),
     tell: (job) => notifyOthers(deps, job),
     mark: (job, signal) => markChange(deps, job, signal),
     duplicates: (job) => endDuplicates(commandDeps, job.request),

@@ -8,6 +8,7 @@ import type { Config } from "../core/config/config.ts";
 import type { ClusterNames } from "../core/kube/access.ts";
 import type { Person } from "../core/person.ts";
 import type { Policy } from "../core/policy/policy.ts";
+import type { Pager } from "../core/ports/pager.ts";
 import type { People } from "../core/ports/people.ts";
 import { isHalt } from "../core/records/halt.ts";
 import { isRefusal } from "../core/refusal.ts";
@@ -92,6 +93,7 @@ export async function openDispatch(
   closing.add(() => manifests.close());
   const renderer = lazyRenderer(systems, clock);
   closing.add(() => renderer.close());
+  const pager = await loadPager(base);
   const dispatch: Dispatch = makeDispatch(
     {
       store: record.store,
@@ -159,6 +161,7 @@ export async function openDispatch(
       health: operations.health,
       ownSecretValues: () => ownSecretValues(config, secretLookup(base.secrets)),
       spans: operations.spans,
+      pager,
     },
     {
       minUptimeMs: options.minUptimeMs,
@@ -183,4 +186,10 @@ function makeClusterNamesLookup(config: Config): (person: Person, cluster: strin
     const identity = mapCaller(name, mapping, { kind: "person", person, role: null });
     return identity === null || isRefusal(identity) ? null : { user: identity.user, groups: identity.groups };
   };
+}
+
+async function loadPager({ config: { web }, secrets }: AppContext): Promise<Pager | undefined> {
+  if (web?.pager === undefined) return undefined;
+  const { openPager } = await import("../integrations/pager/open.ts");
+  return openPager(web.pager, web.baseUrl, secretLookup(secrets));
 }

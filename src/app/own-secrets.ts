@@ -1,4 +1,4 @@
-// Keeps the bot's own secrets from the receivers that are not outside systems: the sign-in provider and the trace collector.
+// Keeps the bot's own secrets from the receivers that are not outside systems: the sign-in provider, the trace collector and the pager.
 import type { Config } from "../core/config/config.ts";
 import type { Lookup, Receiver } from "../core/secrets/own-secret-places.ts";
 import { assertNotOwnSecret, createOwnSecrets } from "../core/secrets/own-secrets.ts";
@@ -30,4 +30,5 @@ export function assertOwnSecretsNotShared(config: Config, secrets: Partial<Secre
   check("identity.provider", config.identity?.provider.clientSecretEnv, "provider");
   check("identity.slack", config.identity?.slack.clientSecretEnv, "slack");
   check("operations.traces", config.operations.traces?.headersEnv);
+  check("web.pager", config.web?.pager?.secretEnv);
 }

@@ -20,6 +20,7 @@ import type { IncidentChannels } from "../core/ports/incident-channels.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Manifests } from "../core/ports/manifests.ts";
 import type { OnCall } from "../core/ports/on-call.ts";
+import type { Pager } from "../core/ports/pager.ts";
 import type { People } from "../core/ports/people.ts";
 import type { PolicyFile } from "../core/ports/policy-file.ts";
 import type { Renderer } from "../core/ports/rendering.ts";
@@ -113,6 +114,8 @@ export interface Deps {
   readonly nudge: () => void;
   /** Returns the values of the bot's own secrets, to hide them in output. Absent where it has none. */
   readonly ownSecretValues?: () => readonly string[];
+  /** Absent unless `web.pager` is set. */
+  readonly pager?: Pager | undefined;
   /** Absent where nobody collects traces. */
   readonly spans?: Spans;
   /** Absent where no sign-in is configured. Then nobody can approve what needs a fresh sign-in. */

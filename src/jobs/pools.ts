@@ -34,6 +34,7 @@ const poolOfKind: Readonly<Record<JobKind, JobPool>> = {
   "after-change": "people",
   deployments: "people",
   callback: "people",
+  pager: "people",
   report: "people",
   run: "people",
   schedule: "people",

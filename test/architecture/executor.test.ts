@@ -55,6 +55,7 @@ test("the executor imports what decides whether a write happens, so that no port
     "src/dispatch/decide/recheck-break-glass.ts",
     "src/dispatch/emergencies/read-freezes.ts",
     "src/dispatch/execute/may-write.ts",
+    "src/dispatch/pager/break-glass.ts",
     "src/dispatch/plan/plan-digest.ts",
     "src/dispatch/plan/prepare.ts",
     "src/dispatch/record-audit.ts",

@@ -70,6 +70,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
       ["core", "integrations/https"],
     ]),
   ),
+  "integrations/pager": system,
   "integrations/s3": ["core", "integrations/https", "integrations/cloud"],
   "integrations/kubernetes": ["core", "kubernetes", "integrations/https", "integrations/cloud"],
   // It reads text, and reaches no database.

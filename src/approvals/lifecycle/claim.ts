@@ -1,6 +1,7 @@
 // The lifecycle step that lets one process claim an approved request, once.
 
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
+import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import {
   activeBreakGlassUse,
   activeVotes,
@@ -155,7 +156,7 @@ function backToPending(
       : `break-glass no longer applies: ${event.breakGlass?.message ?? "it was not checked"}`;
   const next: Request = {
     ...voidBreakGlassUse(request, now),
-    state: request.postedAt === null ? "planned" : "pending",
+    state: request.postedAt === null && !isPagedWithoutCard(request) ? "planned" : "pending",
     votes: voidVotes(request, invalidVotes, now),
     quorumAt: null,
     startBy: null,

@@ -10,6 +10,7 @@ import type { AuditEvent } from "../../core/records/audit.ts";
 import type { WorkloadState } from "../../core/records/auto-undo.ts";
 import type { HaltSetting } from "../../core/records/halt.ts";
 import type { Severity } from "../../core/records/incident-status.ts";
+import type { PagerCall } from "../../core/records/paged.ts";
 import type { PasskeyProof } from "../../core/records/passkey.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { Request, StepRecord, StepUpProof } from "../../core/records/request.ts";
@@ -50,6 +51,8 @@ export type LifecycleEvent =
   | { readonly kind: "posted"; readonly cardTs: string }
   /** The card was gone and is posted again elsewhere. Votes are opened from the new card. */
   | { readonly kind: "reposted"; readonly cardTs: string }
+  /** Slack is down, and the pager has taken this call. */
+  | { readonly kind: "paged"; readonly call: PagerCall }
   | ({ readonly kind: "vote" } & VoteCast)
   | { readonly kind: "withdraw"; readonly by: Person }
   /** The incident that relaxed it may have changed. */

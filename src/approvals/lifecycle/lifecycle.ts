@@ -10,6 +10,7 @@ import type { Applied, LifecycleContext, LifecycleEvent } from "./events.ts";
 import { applyExecutorEvent } from "./executor-step.ts";
 import { expireLooking, startLooking, stopLooking } from "./looking.ts";
 import { notifyLevel } from "./notify-approvers.ts";
+import { onPaged } from "./paged.ts";
 import { onPosted, onReposted } from "./posted.ts";
 import { onGroupsLost } from "./progress.ts";
 import { onPasskeyRemoved } from "./removed-passkey.ts";
@@ -25,7 +26,9 @@ function applyEvent(request: Request, event: LifecycleEvent, context: LifecycleC
     case "posted":
       return onPosted(request, event, context);
     case "reposted":
-      return onReposted(request, event);
+      return onReposted(request, event, context);
+    case "paged":
+      return onPaged(request, event, context);
     case "vote":
       return vote(request, event, context);
     case "withdraw":

@@ -16,6 +16,10 @@ import {
 const timestamp = count("Milliseconds since 1970.");
 const delegation = text("The delegation's id.");
 const to = text("Who was lent the groups, as a user id.");
+const callReason = oneOf(
+  ["votes", "break-glass"],
+  "Whether the request waits for votes, or break-glass was used on it.",
+);
 const sampleDelegation = { delegation: "d-4k7m2qx", from: "U061F7AUR", to: "U0G9QF9C6", groups: ["payments-leads"] };
 
 export const approverEvents = {
@@ -37,6 +41,22 @@ export const approverEvents = {
       code: "approvers.asked",
       outcome: "failed",
       details: { ring: 2, asked: [], why: "can", says: "Slack's directory does not answer." },
+    }),
+  },
+  "pager.calling": {
+    details: { reason: callReason, says },
+    required: ["reason"],
+    success: requestEvent({ code: "pager.calling", details: { reason: "votes" } }),
+    failure: "pager.called",
+  },
+  "pager.called": {
+    details: { reason: callReason, says },
+    required: ["reason"],
+    success: requestEvent({ code: "pager.called", details: { reason: "votes" } }),
+    failure: requestEvent({
+      code: "pager.called",
+      outcome: "failed",
+      details: { reason: "votes", says: "it answered 503" },
     }),
   },
   "look.started": {

@@ -16,6 +16,8 @@ const stepCodes: ReadonlySet<AuditCode> = new Set<AuditCode>([
   "cluster.accepted",
   "web.entered",
   "web.confirmed",
+  "pager.calling",
+  "pager.called",
   ...(["look.started", "look.ended", "vote.refused", "execution.claimed", "execution.verified"] as const),
   ...(["write.intended", "write.done", "write.failed", "identity.begun", "identity.proven"] as const),
   ...(["pull-request.opened", "pull-request.merged", "pull-request.closing", "pull-request.closed"] as const),

@@ -115,6 +115,16 @@ export const requestSentences = {
     not: ({ details }, names) =>
       say`the vote of ${names.all(details.votes)} no longer counts (${textAt(details, "why")}): ${recordedMessage(details)}`,
   },
+  "pager.calling": {
+    did: () => ["Slack does not answer, so the bot calls the pager"],
+    not: "the bot could not call the pager",
+  },
+  "pager.called": {
+    did: ({ details }) => [
+      details.reason === "break-glass" ? "the pager was told of break-glass" : "the approvers were called by the pager",
+    ],
+    not: "the pager did not take the call",
+  },
   "approvers.asked": {
     did(record, names) {
       const { details } = record;

@@ -6,12 +6,25 @@ import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 
-const explain = <T extends Span>(hold: CardHold, channel: T): readonly (T | string)[] =>
-  hold === "shared"
-    ? ["Its card is held while ", channel, " is shared with another organisation."]
-    : ["Its card is held until Slack says who can read ", channel, "."];
+function explain<T extends Span>(hold: CardHold, channel: T): readonly (T | string)[] {
+  switch (hold) {
+    case "shared":
+      return ["Its card is held while ", channel, " is shared with another organisation."];
+    case "unknown":
+      return ["Its card is held until Slack says who can read ", channel, "."];
+    case "calling":
+      return ["Slack does not answer, so the bot is calling the approvers by the pager."];
+    case "no-pager":
+      return ["Slack does not answer, and the bot has no pager to call the approvers."];
+  }
+}
 
 function nextSteps({ id }: Request, hold: CardHold): string {
+  if (hold === "calling")
+    return `Votes count once the pager has taken the call. See how it stands: \`/ops request ${id}\``;
+  if (hold === "no-pager")
+    return "Votes count once Slack has posted its card. For the next outage, the admin of the bot can set “web.pager”.";
+
   const remedy = hold === "shared" ? "Ask a Slack admin to end the sharing." : "If that lasts, tell the bot's admin.";
   return `Nobody can approve it before the card is posted. ${remedy} In an emergency, if the policy allows it: \`/ops breakglass ${id}\``;
 }
@@ -33,4 +46,12 @@ export function notPostedRefusal(request: Request, hold: CardHold | null): Refus
         isRetryable: true,
       }
     : refuse("request-not-posted", `${id}: ${explain(hold, "its channel").join("")}`, nextSteps(request, hold));
+}
+
+export function pagedAlreadyRefusal({ id }: Request): Refusal {
+  return refuse(
+    "request-not-posted",
+    `A reminder needs Slack, which has not posted the card of ${id}. The pager has called its approvers.`,
+    `See who can approve it: \`/ops why ${id}\``,
+  );
 }

@@ -26,6 +26,7 @@ import { checkImpersonation } from "./impersonation.ts";
 import { checkKeys } from "./keys.ts";
 import { checkListings } from "./listings.ts";
 import { checkNamedQueries } from "./named-queries.ts";
+import { checkPager } from "./pager.ts";
 import { checkAcceptedPlugins, checkOfferedPlugins, checkPluginRules } from "./plugins.ts";
 import { checkPodCommands } from "./pod-commands.ts";
 import { checkProtectedNamespaces } from "./protected-namespaces.ts";
@@ -69,6 +70,7 @@ export const checks: readonly (readonly [what: string, check: Check, ...parts: D
   ["rules for plugins", checkPluginRules],
   ["databases", checkDatabases, "systems"],
   ["alert webhook", checkWebhook, "systems"],
+  ["pager", checkPager, "systems"],
   ["approval service", checkCallers, "systems"],
   ["clusters", checkClusters, "clusters"],
   ["identities of clusters", checkClusterIdentities, "clusters", "store"],
@@ -122,6 +124,7 @@ export const fileChecks: ReadonlySet<Check> = new Set([
   checkOfferedPlugins,
   checkPluginRules,
   checkWebhook,
+  checkPager,
   checkCallers,
   checkPublicServers,
   checkWatchRules,

@@ -69,14 +69,14 @@ export const breakglass = defineOwn({
     if (isRefusal(result)) return result;
     const { request, notNotified } = result;
     const skipped = request.brokenGlass?.skipped ?? "its approvals";
+    const told = result.awaitsPager
+      ? "Slack does not answer, so it waits until the pager has taken the bot's call."
+      : "The skipped approvers are notified.";
     return message(`${request.id} starts without ${skipped}.`, [
       {
         kind: "text",
         icon: "high",
-        text: [
-          code(request.id),
-          ` starts without ${skipped}: ${request.plan.title}. The skipped approvers are notified.`,
-        ],
+        text: [code(request.id), ` starts without ${skipped}: ${request.plan.title}. ${told}`],
       },
       ...(notNotified.length === 0
         ? []

@@ -13,7 +13,7 @@ import {
   stepParts,
   voteParts,
 } from "../../changes/render/request.ts";
-import { calledText } from "../../changes/render/review.ts";
+import { calledText, pagedParts } from "../../changes/render/review.ts";
 import { bold, message, type Part } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { ApprovalStatus, CardHold } from "../../core/ports/requests.ts";
@@ -79,6 +79,7 @@ export const request = defineRead({
       ...(cardHold === null ? waitingParts(found, approvalStatus, context) : [heldCardPart(found, cardHold)]),
       ...planParts(found.plan, [requestFields(found)]),
       ...voteParts(found),
+      ...pagedParts(found),
     ];
     if (approvalStatus !== null)
       parts.push({ kind: "text", icon: "wait", text: [`Still needed: ${approvalStatus.missing}.`] });

@@ -1,6 +1,8 @@
 // Defines the `web` section: the page for requests and votes, which also works while Slack is down.
+
 import * as s from "../../core/config/settings.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
+import { pager } from "./pager.ts";
 
 const address = s.kind<string>({ type: "string", pattern: "^https?://[a-z0-9.-]+(:[0-9]+)?$", maxLength: 253 });
 
@@ -18,6 +20,7 @@ export const web = s.object(
     sessionLifetime: s.duration("How long a browser stays signed in. Its cookie only reads, denies and halts.", {
       default: "12h",
     }),
+    pager,
   },
   { check: addressProblems },
 );

@@ -396,4 +396,16 @@ export interface WebConfig {
   readonly baseUrl: string;
   readonly trustSlackAnswersForMs: number;
   readonly sessionLifetimeMs: number;
+  /** Absent: while Slack is down, nobody can be told of a request. */
+  readonly pager?: PagerConfig;
+}
+
+/** `url`, `headers` and `body` may hold placeholders. */
+export interface PagerConfig {
+  readonly url: string;
+  readonly secretEnv?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body: string;
+  readonly caFile?: string;
+  readonly allowPrivateNetwork: boolean;
 }

@@ -36,8 +36,11 @@ export interface Requests {
   halted(which: HaltSetting): Promise<Halt | null>;
 }
 
-/** The card's channel is shared with another organisation, or Slack does not say whether it is. */
-export type CardHold = "shared" | "unknown";
+/**
+ * `shared`, `unknown`: the card's channel is shared with another organisation, or Slack does not say whether it is.
+ * `calling`, `no-pager`: Slack is down, and the pager has not taken the call yet, or there is none.
+ */
+export type CardHold = "shared" | "unknown" | "calling" | "no-pager";
 
 export interface ApprovalStatus {
   /** "1 of payments-leads; 4 people can" */

@@ -36,6 +36,7 @@ export const allJobKinds = [
   "prune",
   "erase-output",
   "erase-saved-rows",
+  "pager",
 ] as const;
 
 export type JobKind = (typeof allJobKinds)[number];

@@ -52,6 +52,8 @@ export const auditCodes = {
   "request.cancelled": "The request was taken back before it started.",
   "request.expired": "The request's time ran out.",
   "approvers.asked": "Those who can countersign were asked, besides by the card.",
+  "pager.calling": "Slack is down, and the bot is about to call the pager about a request.",
+  "pager.called": "The pager took that call, or failed to for the first time.",
   "look.started": "Somebody said that they are looking at a request.",
   "look.ended": "Somebody is not looking any more.",
   "delegation.made": "Somebody lent their own groups to somebody else for a while.",

@@ -52,7 +52,15 @@ export interface BreakGlassUse {
   readonly throughFreezes: boolean;
   /** When it stopped counting without having run, or null. */
   readonly voidedAt: number | null;
+  /** When the pager took the call about it, because Slack was down. */
+  readonly pagedAt?: number;
 }
+
+export const reviewId = (request: RequestId, usedAt: number): string => `${request}:${usedAt}`;
+
+/** The outbox key of a message about a use or its review. */
+export const breakGlassKey = (about: string, review: string, channelId: string): string =>
+  `break-glass:${about}:${review}:${channelId}`;
 
 export type ReviewState = "open" | "ok" | "not-ok";
 

@@ -1,7 +1,7 @@
 // Lists the states of a request, and those in which it has ended.
 
 export const requestStates = [
-  "planned", // recorded, card not yet posted: no vote counts
+  "planned", // recorded, others not yet told by its card or the pager: no vote counts
   "pending", // posted, waiting for votes
   "approved", // quorum reached, waiting for the lock and a runner
   "executing", // a runner has claimed it; writes may happen

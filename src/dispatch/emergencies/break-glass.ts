@@ -25,6 +25,7 @@ import { decideAgain } from "../decide/decide-again.ts";
 import { breakGlassQuestion } from "../decide/recheck-break-glass.ts";
 import type { Deps } from "../deps.ts";
 import { checkMayWrite } from "../execute/may-write.ts";
+import { checkCanRaiseAlarm } from "../pager/break-glass.ts";
 import { offerMessage } from "../render/break-glass.ts";
 import { transition } from "../request/transition.ts";
 import { isVoteToken, voteToken } from "../vote/vote-token.ts";
@@ -77,7 +78,8 @@ async function checkBreakable(deps: Deps, id: RequestId, by: Person): Promise<Br
   if (isRefusal(question)) return question;
   const refusal = checkBreakGlass(rule, { request, by, question });
   if (refusal !== null || rule === undefined) return refusal ?? breakGlassNotSetUp();
-  const blocker = checkBreakGlassDuration(rule, request) ?? (await checkNotBlocked(deps, request, rule));
+  const blocker =
+    checkBreakGlassDuration(rule, request) ?? checkCanRaiseAlarm(deps) ?? (await checkNotBlocked(deps, request, rule));
   if (blocker !== null) return blocker;
   const open = await openUses(deps.store, by);
   return checkUnreviewedUses(open, rule.openUses, deps.clock.now()) ?? { request, rule };
@@ -143,7 +145,9 @@ async function useBreakGlass(deps: Deps, use: BreakGlassAttempt): Promise<BreakG
       },
     },
   );
-  return isRefusal(opened) ? opened : { request: opened, notNotified: recipients.notNotified };
+  if (isRefusal(opened)) return opened;
+  const awaitsPager = deps.pager !== undefined && deps.people.isAway?.() === true;
+  return { request: opened, notNotified: recipients.notNotified, awaitsPager };
 }
 
 /** Checks that this person typed the confirmation into their own form, for exactly this version and digest. */

@@ -1,4 +1,5 @@
 // Opens the review of a break-glass use, reminds reviewers, escalates when overdue, and records verdicts.
+
 import { addVerdict } from "../../approvals/lifecycle/break-glass-review.ts";
 import type { GroupName, RequestId } from "../../core/ids.ts";
 import type { Message } from "../../core/messages/message.ts";
@@ -6,6 +7,7 @@ import type { PersonRef } from "../../core/person.ts";
 import type { GivenVerdict } from "../../core/ports/break-glass.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
+import { breakGlassKey, reviewId } from "../../core/records/break-glass.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -21,7 +23,7 @@ export async function openReview(tx: Tx, request: Request, rule: BreakGlass): Pr
   const breakGlass = activeBreakGlassUse(request);
   if (breakGlass === null) throw new Error(`${request.id} was not opened by break-glass`);
   const review: Review = {
-    id: `${request.id}:${breakGlass.at}`,
+    id: reviewId(request.id, breakGlass.at),
     revision: 1,
     request: request.id,
     title: request.plan.title,
@@ -70,7 +72,7 @@ interface ReviewNotification {
 /** Posting to a person's id sends them a direct message: docs.slack.dev/reference/methods/chat.postMessage, "Channels". */
 async function notifyEach(tx: Tx, review: Review, { to, about, message }: ReviewNotification): Promise<void> {
   for (const channelId of new Set(to)) {
-    const key = `break-glass:${about}:${review.id}:${channelId}`;
+    const key = breakGlassKey(about, review.id, channelId);
     await tx.outbox.put({
       key,
       living: false,

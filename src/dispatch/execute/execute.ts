@@ -23,6 +23,7 @@ import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ApplyOutcome, ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
+import { reasonToAwaitAlarm } from "../pager/break-glass.ts";
 import { planChanges, planDrift } from "../plan/drift.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { affectedUpdate } from "../plan/newly-deleted.ts";
@@ -51,6 +52,11 @@ export async function execute(usual: ExecutionDeps, id: RequestId, mustLeave: Mu
   const executor = executorFor(usual, request);
   const { deps } = executor;
   if (waits !== null) return retryLater(deps, request, waits);
+  const untold = await reasonToAwaitAlarm(deps, request);
+  if (untold !== null) {
+    await freeUnlessClaimed(deps, id);
+    return retryLater(deps, request, untold);
+  }
   const execution = await freshContextAsRequester(executor, request);
   if (isRefusal(execution)) return giveUp(deps, request, execution);
   const claimed = await replanAndClaim(execution, request, justPlanned);

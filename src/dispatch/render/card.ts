@@ -17,7 +17,7 @@ import {
   undoText,
   voteParts,
 } from "../../changes/render/request.ts";
-import { calledText, remindButtons, voteButtons } from "../../changes/render/review.ts";
+import { calledText, pagedParts, remindButtons, voteButtons } from "../../changes/render/review.ts";
 import { commonRiskParts, riskPartsAround } from "../../changes/render/risks.ts";
 import { shownRisks } from "../../changes/render/shown-risks.ts";
 import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
@@ -35,6 +35,7 @@ import {
 } from "../../core/messages/message.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
+import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import { findRunbookChange } from "../../core/records/plan.ts";
 import { findPodCommand } from "../../core/records/pod-command.ts";
 import {
@@ -89,6 +90,7 @@ export function requestCard(facts: CardFacts): Message {
       text: undoes ? `Undo of ${undoes.request}: ${plan.title}` : cardTitle(plan),
     },
     ...(isOver(request) ? finishedParts(facts) : openParts(facts)),
+    ...pagedParts(request),
     ...buttonParts(facts),
     { kind: "small", text: [...deadline, deadline.length === 0 ? "" : " · ", code(request.id)] },
   ];
@@ -97,8 +99,12 @@ export function requestCard(facts: CardFacts): Message {
 }
 
 /** The whole diff is attached when a card is first posted, unless the card shows all of it. */
-function needsDiff({ state, postedAt, moves, diffInForm, undoes, plan }: Request): boolean {
-  const isFirst = state === "planned" || (state === "approved" && (postedAt === null || moves !== undefined));
+function needsDiff(request: Request): boolean {
+  const { state, postedAt, moves, diffInForm, undoes, plan } = request;
+  const isFirst =
+    state === "planned" ||
+    isPagedWithoutCard(request) ||
+    (state === "approved" && (postedAt === null || moves !== undefined));
   // The diff of an automatic undo is that of its change, reversed.
   return isFirst && diffInForm !== true && undoes === undefined && !isWholeOnCard(plan);
 }

@@ -1,9 +1,11 @@
 // Renders the replies to a command whose request already exists.
+
 import { heldCardPart } from "../../changes/render/held-card.ts";
 import { formatState } from "../../changes/render/request.ts";
 import { code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import type { CardHold } from "../../core/ports/requests.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
+import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import type { Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 
@@ -16,7 +18,7 @@ const holdParts = (first: Request, cardHold: CardHold | null): readonly Part[] =
   cardHold === null ? [] : [heldCardPart(first, cardHold)];
 
 function cardText(first: Request, { link, cardHold }: CardPlace): Text {
-  if (cardHold !== null) return [];
+  if (cardHold !== null || isPagedWithoutCard(first)) return [];
   const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
   return [". ", ...card, { kind: "channel", channelId: first.card.channelId }];
 }

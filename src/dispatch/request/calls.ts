@@ -5,11 +5,12 @@ import { checkRemind } from "../../approvals/lifecycle/call.ts";
 import { escalationJobId } from "../../approvals/lifecycle/escalation.ts";
 import { type Candidate, findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
 import { isOpenAt, nextOpening } from "../../approvals/quorum/hours.ts";
-import { notPostedRefusal } from "../../changes/render/held-card.ts";
+import { notPostedRefusal, pagedAlreadyRefusal } from "../../changes/render/held-card.ts";
 import type { Person, PersonRef } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { type Incident, isWorse } from "../../core/records/incident.ts";
 import { isOngoing, serviceText } from "../../core/records/incident-status.ts";
+import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import { touchedObjects } from "../../core/records/plan.ts";
 import type { NotifiedApprovers, Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -115,6 +116,9 @@ export async function withFirstCall(deps: Deps, request: Request): Promise<Reque
   };
 }
 
+const waitsForFirstCard = (request: Request): boolean =>
+  request.state === "planned" || (request.state === "pending" && isPagedWithoutCard(request));
+
 /**
  * Calls the approvers that the first call could not know of. `change` means that the required approvals have changed.
  * Returns when to try again, or null. Idempotent.
@@ -124,7 +128,7 @@ export async function callRemainingApprovers(
   request: Request,
   after: "posting" | "change" | "raise",
 ): Promise<number | "soon" | null> {
-  if (request.state === "planned") return "soon";
+  if (waitsForFirstCard(request)) return "soon";
   if (request.state !== "pending" || request.requirement === null || request.requirement.ping === "none") return null;
   // The first notification has just looked for other incidents, and a severity raised since then has its own job.
   const incident = await (after === "posting" && request.called?.skipReason === undefined ? ownIncident : findIncident)(
@@ -166,6 +170,7 @@ export async function remind(deps: Deps, request: Request, by: Person): Promise<
   const wrong = checkRemind(request, by, deps.clock.now());
   if (wrong?.code === "request-not-posted") return notPostedRefusal(request, await findCardHold(deps, request));
   if (wrong !== null) return wrong;
+  if (isPagedWithoutCard(request)) return pagedAlreadyRefusal(request);
   const situation = await readSituation(deps, request, await findIncident(deps, request));
   if (isRefusal(situation)) return situation;
   const notified = request.asked?.userIds ?? [];

@@ -4,6 +4,7 @@ import { findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job, SentDigest, Tx } from "../../core/ports/store.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
+import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import { hasExpired, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
@@ -100,6 +101,7 @@ async function eligibleAskedUsers(deps: DigestDeps, request: Request): Promise<r
   const { state, requirement, asked } = request;
   if (state !== "pending" || requirement === null || asked === undefined || hasExpired(request, deps.clock.now()))
     return [];
+  if (isPagedWithoutCard(request)) return [];
   // Its approvers have the card itself in their direct messages.
   if ((await findPrivateIncident(deps.store, request)) !== null) return [];
   const members = await listCandidates(deps.people, request, requirement);

@@ -8,6 +8,7 @@ import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
+import { schedulePagerCall } from "../pager/schedule.ts";
 import { buildCard } from "./messages.ts";
 import { haltFor } from "./on-hold.ts";
 
@@ -32,6 +33,7 @@ export async function storeWithCard(deps: Deps, tx: Tx, next: Request): Promise<
   if (!(await tx.requests.replace(next, next.revision - 1)))
     throw new Error(`request ${next.id} changed within its own transaction`);
   await tx.outbox.put(buildCard(deps, next, { halted: await haltFor(tx, next.requester) }));
+  await schedulePagerCall(deps, tx, next);
 }
 
 /** A mention in a private channel notifies nobody outside it. */

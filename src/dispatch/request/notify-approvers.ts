@@ -4,6 +4,7 @@ import { isSeverityRaisedJob, parseEscalationJob } from "../../approvals/lifecyc
 import { findEligibleApprovers } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job } from "../../core/ports/store.ts";
+import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import { hasExpired, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { listCandidates } from "../decide/eligibility.ts";
@@ -39,6 +40,8 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
     if (!(await sendDirectCards(deps, request, [...eligible, ...lapsed])))
       return { againAt: deps.clock.now() + retryDelayMs };
   }
+  // A mention notifies nobody before Slack is back, and the log would say that it did.
+  if (isPagedWithoutCard(request)) return { againAt: deps.clock.now() + retryDelayMs };
   const { people, why } = await findPeopleToAsk(deps, request, { ring: due.ring, candidates });
   const { mentioned, named } = await splitByRecentPing(deps, people);
   const event = { kind: "ring", version: due.version, ring: due.ring, mentioned, named, why } as const;

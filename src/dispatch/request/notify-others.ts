@@ -1,7 +1,9 @@
 // Notifies the channels, people and groups that a request's policy names, once, after its card is posted.
+
 import { formatNotice, formatState, requesterText } from "../../changes/render/request.ts";
 import { code, type Message, message, time } from "../../core/messages/message.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
+import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import { hasExpired, isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
@@ -26,6 +28,9 @@ export async function notifyOthers(
 ): Promise<undefined | { readonly againAt: number }> {
   const request = await deps.store.requests.get(job.request);
   if (request === null || hasExpired(request, deps.clock.now())) return undefined;
+  // The message names the request's state, so it is written when Slack can take it.
+  if (isPagedWithoutCard(request) && deps.people.isAway?.() === true)
+    return { againAt: deps.clock.now() + retryDelayMs };
   const { to, isWhole } = await findRecipients(deps, request);
   await deps.store.transact(async (tx) => {
     for (const channelId of to) await notifyOne(tx, request, channelId);

@@ -1,4 +1,4 @@
-// Keeps mentions and reminders that waited in the outbox from being sent after their request has expired.
+// Keeps mentions and reminders that waited in the outbox from being sent after their request has stopped waiting.
 
 import { parseRequestId } from "../../core/ids.ts";
 import type { Store } from "../../core/ports/store.ts";
@@ -11,7 +11,13 @@ const freshForMs = minuteMs;
 
 export async function isOutdatedAsk(store: Pick<Store, "requests">, row: OutboxRow, now: number): Promise<boolean> {
   if (now - row.createdAt < freshForMs) return false;
-  const id = parseRequestId(/^(?:ask|remind|tell):([^:]+):/.exec(row.key)?.[1] ?? "");
+  const [, kind, idText = ""] = /^(ask|remind|tell):([^:]+):/.exec(row.key) ?? [];
+  const id = parseRequestId(idText);
   const request = id === null ? null : await store.requests.get(id);
-  return request !== null && hasExpired(request, now);
+  if (request === null) return false;
+  if (hasExpired(request, now)) return true;
+  if (kind !== "tell") return request.state !== "pending";
+
+  // In the card's thread, only a message about the end itself is still true then.
+  return row.to.thread !== null && row.createdAt < (request.endedAt ?? 0);
 }

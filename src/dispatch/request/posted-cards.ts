@@ -2,8 +2,10 @@
 
 import { StoreUnavailable, type Tx } from "../../core/ports/store.ts";
 import type { SentMessage } from "../../core/records/outbox.ts";
+import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
+import { schedulePagerCall } from "../pager/schedule.ts";
 import { cardKey, requestOfCard } from "./card-key.ts";
 import { storeWithCard } from "./direct-cards.ts";
 import { scheduleNotifications } from "./notify-others.ts";
@@ -83,9 +85,24 @@ export async function sweepCards(deps: Deps, signal: AbortSignal): Promise<void>
     try {
       const waiting = await deps.store.requests.list({ states: ["planned"], limit: maxSwept });
       for (const request of waiting) await syncCard(deps, request);
+      if (deps.pager !== undefined) await sweepPaged(deps, waiting);
     } catch (error) {
       deps.log.warn("posted cards could not be recorded", { error: error instanceof Error ? error : undefined });
     }
+  }
+}
+
+/** Calls for requests that are older than the pager's configuration, and records the cards of those that it opened. */
+async function sweepPaged(deps: Deps, planned: readonly Request[]): Promise<void> {
+  if (deps.people.isAway?.() === true) {
+    for (const request of planned) await deps.store.transact((tx) => schedulePagerCall(deps, tx, request));
+    return;
+  }
+
+  const unplaced = await deps.store.requests.unplaced({ after: null, limit: pageSize });
+  for (const request of unplaced.filter(isPagedWithoutCard)) {
+    const sent = await deps.store.outbox.sent(cardKey(request));
+    if (sent !== null) await recordPostedCard(deps, sent);
   }
 }
 

@@ -8,6 +8,7 @@ import { scheduleCheck } from "../after-change/schedule.ts";
 import { syncAutoUndo } from "../auto-undo/record.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
+import { schedulePagerCall } from "../pager/schedule.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { recordAudit } from "../record-audit.ts";
 import { stopSyncLater } from "../syncs/started.ts";
@@ -48,6 +49,7 @@ export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects
     for (const outgoing of deps.messages.messagesOf(deps, withEnd, { effect, halted })) await tx.outbox.put(outgoing);
   }
   if (effects.some(({ kind }) => kind === "card")) await deps.messages.closeAnnouncement(tx, request);
+  await schedulePagerCall(deps, tx, request);
   for (const feature of deps.features) await feature.onRecorded?.(deps, tx, request, records);
 }
 

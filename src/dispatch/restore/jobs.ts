@@ -13,6 +13,8 @@ const unheldKinds: ReadonlySet<string> = new Set<JobKind>([
   ...(["erase-output", "erase-saved-rows"] as const),
   // A restore is likely to come with an incident.
   ...(["incident", "check-alerts"] as const),
+  // It only tells people, in place of Slack.
+  "pager",
   // An execution is refused like any change, and its card says so.
   "execute",
 ]);

@@ -2,6 +2,7 @@
 
 import { withTimeout } from "../../core/async/timeout.ts";
 import type { CardHold } from "../../core/ports/requests.ts";
+import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
@@ -10,11 +11,25 @@ import { isDirect } from "./forward.ts";
 /** A reply does not wait for a slow Slack. The requester hears of a hold in a direct message too. */
 const lookupMs = 500;
 
-export async function findCardHold({ people, clock }: Deps, { card, state }: Request): Promise<CardHold | null> {
+export async function findCardHold(deps: Deps, request: Request): Promise<CardHold | null> {
+  const { card, state } = request;
   // A card that has moved is posted again.
   const waitsForCard = state === "planned" || (state === "pending" && card.ts === null);
-  if (!waitsForCard || isDirect(card.channelId)) return null;
-  const channel = await withTimeout(clock, lookupMs, people.channel(card.channelId), () => null);
+  if (!waitsForCard) return null;
+
+  const channelHold = await findChannelHold(deps, card.channelId);
+  if (isPagedWithoutCard(request)) return channelHold === "shared" ? channelHold : null;
+  return channelHold ?? findOutageHold(deps);
+}
+
+async function findChannelHold({ people, clock }: Deps, channelId: string): Promise<CardHold | null> {
+  if (isDirect(channelId)) return null;
+  const channel = await withTimeout(clock, lookupMs, people.channel(channelId), () => null);
   if (!isRefusal(channel)) return null;
   return channel.code === "shared-channel" ? "shared" : "unknown";
+}
+
+function findOutageHold({ config, people, pager }: Deps): CardHold | null {
+  if (config.web === null || people.isAway?.() !== true) return null;
+  return pager === undefined ? "no-pager" : "calling";
 }

@@ -5,7 +5,7 @@ import type { Message } from "../../core/messages/message.ts";
 import { mapVoteValues, voteButtonValues } from "../../core/messages/vote-buttons.ts";
 import type { CardOrigin } from "../../core/ports/surface.ts";
 import { summaryKey } from "../../core/records/incident.ts";
-import type { Request } from "../../core/records/request.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { directKey } from "../privacy/private-cards.ts";
 import { cardKey } from "../request/card-key.ts";
@@ -29,9 +29,12 @@ export function readCardValue(value: string): CardValue | null {
 /** Whether the message is the request's card, or an approver's copy of a private card. */
 export async function isOwnCard({ store }: Deps, request: Request, card: CardOrigin): Promise<boolean> {
   if (request.card.channelId === card.channelId && request.card.ts !== null && request.card.ts === card.ts) return true;
-  if (request.directTo === undefined) return false;
+  // The position of a card that is posted after its request has ended is only in the outbox.
+  if (request.directTo === undefined && !isOver(request)) return false;
   const key = await store.outbox.keyOf(card.channelId, card.ts);
-  return key === cardKey(request) || request.directTo.some((userId) => key === directKey(cardKey(request), userId));
+  return (
+    key === cardKey(request) || (request.directTo ?? []).some((userId) => key === directKey(cardKey(request), userId))
+  );
 }
 
 interface ButtonPress {

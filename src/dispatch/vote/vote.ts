@@ -12,6 +12,7 @@ import { code, type Message, message, person } from "../../core/messages/message
 import type { Person } from "../../core/person.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
 import type { CardOrigin, Origin, Reply, VoteForm, VoteInput } from "../../core/ports/surface.ts";
+import { hasCard, isToldByPager } from "../../core/records/paged.ts";
 import type { Request, StepUpProof } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
@@ -128,15 +129,22 @@ export async function checkMayOpenVote(deps: Deps, input: OpenVoteInput): Promis
   return checkVote(request, { human: voter.human, choice }, { now: deps.clock.now(), eligibilities });
 }
 
-/** A forged message collects no votes, and nobody votes on a request whose card the others can't see. */
+/** A forged message collects no votes, and nobody votes on a request that the others were not told of. */
 async function checkAwayFromCard(deps: Deps, { voter, request, token, card }: OpenVoteInput): Promise<Refusal | null> {
   if (!(await isOwnButton(deps, request, { userId: voter.account.userId, token, card })))
     return forgedRefusal(request.id);
-  if (request.card.ts === null) return notPostedRefusal(request, await findCardHold(deps, request));
+  const untold = await checkOthersTold(deps, request);
+  if (untold !== null) return untold;
   if (request.incident === undefined) return null;
   // The button may be older than the incident's privacy, or than the person's removal from it.
   const [hidden] = await new Visibility(deps, { person: voter, channelId: "" }).hidden([request.id]);
   return hidden === undefined ? null : privateRefusal(belongsTo(...hidden));
+}
+
+async function checkOthersTold(deps: Deps, request: Request): Promise<Refusal | null> {
+  if (hasCard(request)) return null;
+  const hold = await findCardHold(deps, request);
+  return isToldByPager(request) && hold === null ? null : notPostedRefusal(request, hold);
 }
 
 /** A copy or a moved card shows its buttons a moment before the store has recorded it. */

@@ -237,6 +237,8 @@ export interface Request {
   readonly asked?: AskedApprovers;
   /** Absent where no approvals are needed, and while the approvers could not be looked up. */
   readonly called?: NotifiedApprovers;
+  /** When the pager took the call for votes on that version, because Slack could not post its card. */
+  readonly paged?: { readonly version: number; readonly at: number; readonly hasCardSince?: true };
   /** When its requester reminded the approvers, which is possible once. */
   readonly remindedAt?: number;
   /** Absent unless somebody is reviewing it. */

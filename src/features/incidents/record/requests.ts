@@ -22,6 +22,7 @@ import { storeIncidentStep } from "./store-step.ts";
 const omittedCodes: readonly AuditCode[] = [
   "request.posted",
   "approvers.asked",
+  "pager.calling",
   "look.started",
   "look.ended",
   "write.intended",

@@ -1,0 +1,44 @@
+// The lifecycle step for a call that the pager has taken. It stands in for the card, or for the alarm of break-glass.
+
+import { hasCard, isPagedWithoutCard, type PagerCall } from "../../core/records/paged.ts";
+import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { auditEffect } from "./audit-events.ts";
+import { escalationJobs } from "./escalation.ts";
+import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
+import { executeJob } from "./jobs.ts";
+import { requestDetailsHint } from "./messages.ts";
+import { startAt } from "./planned-start.ts";
+
+export function onPaged(
+  request: Request,
+  { call }: EventOfKind<"paged">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
+  if (call.version !== request.version) return outdated(request);
+  return call.reason === "votes" ? openForVotes(request, now) : releaseBreakGlass(request, call, now);
+}
+
+function openForVotes(request: Request, now: number): Applied | Refusal {
+  const { state, version, card } = request;
+  const isWaiting = state === "planned" || state === "pending";
+  if (!isWaiting || hasCard(request) || isPagedWithoutCard(request)) return outdated(request);
+
+  const next: Request = { ...request, state: "pending", card: { ...card, ts: null }, paged: { version, at: now } };
+  const taken = auditEffect("pager.called", next, { details: { reason: "votes" } });
+  // The first level gives the approvers of a private request the right to see it.
+  return { request: next, effects: [taken, ...escalationJobs(next, now), { kind: "card" }] };
+}
+
+function releaseBreakGlass(request: Request, { usedAt }: PagerCall, now: number): Applied | Refusal {
+  const use = activeBreakGlassUse(request);
+  if (request.state !== "approved" || use === null || use.at !== usedAt) return outdated(request);
+
+  const next: Request = { ...request, brokenGlass: { ...use, pagedAt: now } };
+  const taken = auditEffect("pager.called", next, { details: { reason: "break-glass" } });
+  return { request: next, effects: [taken, executeJob(next, startAt(next.plan, now)), { kind: "card" }] };
+}
+
+function outdated(request: Request): Refusal {
+  return refuse("already-so", `${request.id} does not wait for this call.`, requestDetailsHint(request));
+}

@@ -1,0 +1,24 @@
+// Checks that the web page has a pager, and that the pager has its secret. It makes no call, which would wake somebody.
+import { errorMessage } from "../../core/text/error-message.ts";
+import { readPagerCredentials } from "../../integrations/pager/open.ts";
+import { type Check, fail, ok, warn } from "./finding.ts";
+
+const topic = "pager";
+
+export const checkPager: Check = async ({ config: { web }, secrets }) => {
+  if (web === null) return [];
+  if (web.pager === undefined) {
+    const saw =
+      "The web page has no pager. While Slack is down, new requests take no votes, and break-glass is refused.";
+    return [warn(topic, saw, "Set “web.pager” to a webhook that calls the approvers.")];
+  }
+
+  try {
+    readPagerCredentials(web.pager, (variable) => secrets.named?.(variable));
+    return [
+      ok(topic, `While Slack is down, the bot calls ${new URL(web.pager.url).host}. No call was made to test it.`),
+    ];
+  } catch (error) {
+    return [fail(topic, errorMessage(error), "Give it to the bot, or correct “web.pager”.")];
+  }
+};
