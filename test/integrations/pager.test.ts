@@ -1,0 +1,103 @@
+// Tests the configuration of `web.pager`, what its call holds, and what `doctor` says of it.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { demoConfig } from "../../demo/config.ts";
+import { assertOwnSecretsNotShared } from "../../src/app/own-secrets.ts";
+import type { CheckContext } from "../../src/cli/doctor/finding.ts";
+import { checkPager } from "../../src/cli/doctor/pager.ts";
+import { verbs } from "../../src/commands/index.ts";
+import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
+import { renderConfigErrors } from "../../src/config/problem.ts";
+import type { Config } from "../../src/core/config/config.ts";
+import type { RequestId } from "../../src/core/ids.ts";
+import { openPager } from "../../src/integrations/pager/open.ts";
+import { startPager } from "../support/pager.ts";
+import { webUrl, withWebPage } from "../support/web.ts";
+
+const link = `${webUrl}/web/requests/r-4k7m2qx`;
+const secret = 'k3y/"with\\marks';
+const named = (variable: string) => (variable === "PAGER_SECRET" ? secret : undefined);
+
+function load(pager: object | null): ReturnType<typeof loadConfig> {
+  const cluster = { name: "production", environment: "production", kubeconfig: "kubeconfig", context: "production" };
+  const text = withWebPage(demoConfig("/data", [cluster]), pager === null ? "" : `  pager: ${JSON.stringify(pager)}\n`);
+  return loadConfig(text, "countersign.yaml", { verbs: [...verbs.keys()], check: () => [] });
+}
+
+function configWith(pager: object | null): Config {
+  const config = load(pager);
+  return isConfigErrors(config) ? assert.fail(renderConfigErrors(config)) : config;
+}
+
+function call(pager: object): Promise<string | null> {
+  const settings = configWith(pager).web?.pager ?? assert.fail("no pager");
+  return openPager(settings, webUrl, named).call("r-4k7m2qx" as RequestId, "votes", new AbortController().signal);
+}
+
+test("a call holds fixed words and the link, and the secret where the configuration puts it", async (t) => {
+  const { url, calls } = await startPager(t);
+  assert.equal(await call({ url, allowPrivateNetwork: true }), null);
+  assert.deepEqual(calls[0]?.body, { text: `Slack is down, and a request waits for approval. ${link}`, link });
+
+  const failure = await call({
+    url: `${url}/alert/{{secret}}`,
+    allowPrivateNetwork: true,
+    secretEnv: "PAGER_SECRET",
+    headers: { Authorization: "Key {{secret}}" },
+    body: '{"routing_key": "{{secret}}", "links": [{"href": "{{ link }}"}]}',
+  });
+  assert.equal(failure, null);
+  assert.equal(calls[1]?.path, `/alert/${encodeURIComponent(secret)}`);
+  assert.equal(calls[1]?.headers.authorization, `Key ${secret}`);
+  assert.deepEqual(calls[1]?.body, { routing_key: secret, links: [{ href: link }] });
+});
+
+test("only a status of 2xx takes a call, and no failure repeats the secret", async (t) => {
+  const server = await startPager(t);
+  const body = '{"key": "{{secret}}", "link": "{{link}}"}';
+  const pager = { url: server.url, allowPrivateNetwork: true, secretEnv: "PAGER_SECRET", body };
+
+  server.status = 400;
+  assert.equal(await call(pager), "it answered 400");
+  server.status = 302;
+  assert.equal(await call(pager), "it answered with a redirect, which is not followed");
+
+  assert.match((await call({ ...pager, secretEnv: "UNSET" })) ?? "", /^UNSET, the secret of the pager, is not set/);
+  const withoutPermission = { url: server.url.replace("http:", "https:") };
+  assert.match((await call(withoutPermission)) ?? "", /needs allowPrivateNetwork/);
+  assert.equal(server.calls.length, 2);
+});
+
+test("a pager that could not work, or would send more than the link, is a mistake in the configuration", () => {
+  const url = "https://pager.example.test/call";
+  const mistakes: readonly (readonly [object, RegExp])[] = [
+    [{ url: "http://pager.example.test" }, /Plain http needs allowPrivateNetwork/],
+    [{ url: "https://{{secret}}.example.test", secretEnv: "PAGER_SECRET" }, /url/],
+    [{ url, body: '{"link": {{link}}}' }, /must be a JSON object/],
+    [{ url, body: '{"text": "{{text}}"}' }, /lacks \{\{link\}\}/],
+    [{ url, body: '{"text": "{{title}} {{link}}"}' }, /\{\{title\}\} is unknown/],
+    [{ url, headers: { authorization: "Bearer {{secret}}" } }, /needs “secretEnv”/],
+    [{ url, secretEnv: "PAGER_SECRET" }, /Nothing sends this secret/],
+  ];
+  for (const [pager, expected] of mistakes) {
+    const config = load(pager);
+    assert.match(isConfigErrors(config) ? renderConfigErrors(config) : "accepted", expected);
+  }
+
+  const leaking = configWith({ url: `${url}/{{secret}}`, secretEnv: "SLACK_BOT_TOKEN" });
+  assert.throws(() => assertOwnSecretsNotShared(leaking, {}), /of web.pager, holds the bot's Slack token/);
+});
+
+test("doctor warns of a page without a pager, and checks the variable without a call", async (t) => {
+  const server = await startPager(t);
+  const levels = async (config: Config) =>
+    (await checkPager({ config, secrets: { named } } as CheckContext)).map(({ level }) => level);
+  const pager = { url: `${server.url}/{{secret}}`, allowPrivateNetwork: true };
+
+  assert.deepEqual(await levels({ ...configWith(null), web: null }), []);
+  assert.deepEqual(await levels(configWith(null)), ["warn"]);
+  assert.deepEqual(await levels(configWith({ ...pager, secretEnv: "UNSET" })), ["fail"]);
+  assert.deepEqual(await levels(configWith({ ...pager, secretEnv: "PAGER_SECRET" })), ["ok"]);
+  assert.deepEqual(server.calls, []);
+});
