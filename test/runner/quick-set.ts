@@ -164,6 +164,7 @@ export const slowFiles: readonly string[] = [
   "test/dispatch/first-limits.test.ts",
   "test/dispatch/follow-ups.test.ts",
   "test/dispatch/own-roles.test.ts",
+  "test/dispatch/pager.test.ts",
   "test/language/parse.test.ts",
   "test/language/pipe-programs.test.ts",
   "test/language/text-after-dashes.test.ts",
