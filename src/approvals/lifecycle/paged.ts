@@ -25,7 +25,7 @@ function openForVotes(request: Request, now: number): Applied | Refusal {
   if (!isWaiting || hasCard(request) || isPagedWithoutCard(request)) return outdated(request);
 
   const next: Request = { ...request, state: "pending", card: { ...card, ts: null }, paged: { version, at: now } };
-  const taken = auditEffect("pager.called", next, { details: { reason: "votes" } });
+  const taken = auditEffect("pager.called", next, { details: { about: "votes" } });
   // The first level gives the approvers of a private request the right to see it.
   return { request: next, effects: [taken, ...escalationJobs(next, now), { kind: "card" }] };
 }
@@ -35,7 +35,7 @@ function releaseBreakGlass(request: Request, { usedAt }: PagerCall, now: number)
   if (request.state !== "approved" || use === null || use.at !== usedAt) return outdated(request);
 
   const next: Request = { ...request, brokenGlass: { ...use, pagedAt: now } };
-  const taken = auditEffect("pager.called", next, { details: { reason: "break-glass" } });
+  const taken = auditEffect("pager.called", next, { details: { about: "break-glass" } });
   return { request: next, effects: [taken, executeJob(next, startAt(next.plan, now)), { kind: "card" }] };
 }
 

@@ -44,19 +44,19 @@ export const approverEvents = {
     }),
   },
   "pager.calling": {
-    details: { reason: callReason, says },
-    required: ["reason"],
-    success: requestEvent({ code: "pager.calling", details: { reason: "votes" } }),
+    details: { about: callReason, says },
+    required: ["about"],
+    success: requestEvent({ code: "pager.calling", details: { about: "votes" } }),
     failure: "pager.called",
   },
   "pager.called": {
-    details: { reason: callReason, says },
-    required: ["reason"],
-    success: requestEvent({ code: "pager.called", details: { reason: "votes" } }),
+    details: { about: callReason, says },
+    required: ["about"],
+    success: requestEvent({ code: "pager.called", details: { about: "votes" } }),
     failure: requestEvent({
       code: "pager.called",
       outcome: "failed",
-      details: { reason: "votes", says: "it answered 503" },
+      details: { about: "votes", says: "it answered 503" },
     }),
   },
   "look.started": {

@@ -121,7 +121,7 @@ export const requestSentences = {
   },
   "pager.called": {
     did: ({ details }) => [
-      details.reason === "break-glass" ? "the pager was told of break-glass" : "the approvers were called by the pager",
+      details.about === "break-glass" ? "the pager was told of break-glass" : "the approvers were called by the pager",
     ],
     not: "the pager did not take the call",
   },

@@ -61,8 +61,12 @@ async function recordOnce(deps: Deps, request: Request, { call, failure }: Attem
   const { reason, version, usedAt } = call;
   const event =
     failure === undefined
-      ? requestEvent("pager.calling", request, { actor: null, details: { reason } })
-      : requestEvent("pager.called", request, { actor: null, outcome: "failed", details: { reason, says: failure } });
+      ? requestEvent("pager.calling", request, { actor: null, details: { about: reason } })
+      : requestEvent("pager.called", request, {
+          actor: null,
+          outcome: "failed",
+          details: { about: reason, says: failure },
+        });
 
   const key = `${event.code}:${request.id}:${version}:${usedAt ?? request.paged?.at ?? 0}`;
   await deps.store.transact(async (tx) => {
@@ -81,6 +85,6 @@ async function recordTaken(deps: Deps, request: Request, call: PagerCall): Promi
   if (!isRefusal(stepped)) return;
 
   // The request changed during the call, which woke somebody all the same.
-  const taken = requestEvent("pager.called", request, { actor: null, details: { reason: call.reason } });
+  const taken = requestEvent("pager.called", request, { actor: null, details: { about: call.reason } });
   await deps.store.transact((tx) => recordAudit(deps, tx, taken));
 }
