@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { admissionRoutes } from "../../src/app/server/admission-webhook.ts";
+import { StoreUnavailable } from "../../src/core/ports/store.ts";
 import { scanShellLine } from "../../src/core/verbs/shell-words.ts";
 import { auditTx } from "./admission/make.ts";
 
@@ -215,6 +216,23 @@ test("Guarantee (audit): The admission webhook admits a stream into a pod only o
   const broken = { audit: { append: () => Promise.reject(new Error("disk full")) } };
   await assert.rejects(admitsHolder({ ...granted(), tx: broken }), /disk full/);
   await assert.rejects(admitsCommand({ tx: broken }), /disk full/);
+});
+
+test("a stream that the bot can't record is refused with that reason, and with none of its details", async () => {
+  const refusal = async (stored) =>
+    (await webhook({ ...granted(), ...stored })({ userInfo: { username: "dev" } })).status.message;
+  const message = "only 3 MiB free under /data";
+  const full = { audit: { append: () => Promise.reject(new StoreUnavailable(message)) } };
+  const blocked = (code) => ({ blocker: { kind: "refusal", code, message } });
+  for (const [stored, reason] of [
+    [{ tx: full }, /its disk is full/],
+    [blocked("store-unavailable"), /its disk is full/],
+    [blocked("clock-jumped"), /its clock is wrong/],
+    [blocked("another"), /it refuses all changes/],
+  ]) {
+    assert.match(await refusal(stored), reason);
+    assert.doesNotMatch(await refusal(stored), /\/data/);
+  }
 });
 
 test("a refusal depends only on the call, and spells its command so that the bot reads the same words", async () => {

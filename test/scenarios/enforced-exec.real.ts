@@ -271,7 +271,7 @@ test("a namespace in which exec is refused", async (t) => {
     const [, words] = /kubectl (.*)/.exec(messageText(direct));
     intercept = (_review, forward) => forward();
     assert.match(await kubectl(`--as=oidc:ana@acme.example ${words}`), passed);
-    assert.match(await sendCommand(place, ana, `audit ${requestIn(card)}`), /admitted for\s+exec in pod \S+idle/);
+    assert.match(await sendCommand(place, ana, `audit ${requestIn(card)}`), /report of\s+exec in pod \S+idle/);
     assert.match(await sendCommand(place, ana, `revoke ${requestIn(card)}`), /is revoked/);
   });
 

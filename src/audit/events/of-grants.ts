@@ -70,7 +70,7 @@ export const grantEvents = {
   },
   "stream.admitted": {
     details: {
-      cluster: text("The cluster that asked."),
+      cluster: text("The cluster in the address that was called."),
       namespace: text("The pod's namespace."),
       pod: text("The pod's name."),
       container: text("The container, or empty if the call names none."),
@@ -78,7 +78,7 @@ export const grantEvents = {
       program: text("For exec: the program, without its arguments."),
       stdin: booleanDetail("Whether it takes input."),
       tty: booleanDetail("Whether it has a terminal."),
-      user: text("The caller's user name in the cluster."),
+      user: text("The user name in the cluster, as reported."),
       holder: textOrNull("The grant's holder, as a user id. null for a request's approved command."),
       says,
     },

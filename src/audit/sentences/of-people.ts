@@ -14,10 +14,15 @@ const groups = ({ details }: AuditRecord) =>
     .filter((group) => typeof group === "string")
     .join(", ");
 
-const streamCaller = (record: AuditRecord, names: Names) =>
-  textAt(record.details, "holder") === "" ? "The approved command" : holder(record, names);
-const streamText = ({ details }: AuditRecord) =>
-  `${textAt(details, "subresource")} in pod ${textAt(details, "namespace")}/${textAt(details, "pod")} on ${textAt(details, "cluster")}`;
+/** The webhook can't know who calls it, so this says neither that a stream was opened nor who opened it. */
+function reportedStream(record: AuditRecord, names: Names): Text {
+  const { details } = record;
+  const pod = `${textAt(details, "namespace")}/${textAt(details, "pod")}`;
+  const stream = `${textAt(details, "subresource")} in pod ${pod} on ${textAt(details, "cluster")}`;
+  const basis =
+    textAt(details, "holder") === "" ? "as the approved command" : say`under the grant of ${holder(record, names)}`;
+  return say`The webhook got a report of ${stream}, ${basis}`;
+}
 
 /** Why access ends, by the detail `how`. */
 const endings: Readonly<Record<string, (record: AuditRecord, names: Names) => Text>> = {
@@ -62,9 +67,8 @@ export const peopleSentences = {
       say`${holder(record, names)} got no credentials for ${accessText(record)}: ${recordedMessage(record.details)}`,
   },
   "stream.admitted": {
-    did: (record, names) => say`${streamCaller(record, names)} was admitted for ${streamText(record)}`,
-    not: (record, names) =>
-      say`${streamCaller(record, names)} was not admitted for ${streamText(record)}: ${recordedMessage(record.details)}`,
+    did: (record, names) => say`${reportedStream(record, names)}, and allowed it`,
+    not: (record, names) => say`${reportedStream(record, names)}, and refused it: ${recordedMessage(record.details)}`,
   },
   "grant.ending": {
     did: (record, names) =>

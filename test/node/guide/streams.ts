@@ -25,7 +25,7 @@ export const opensStream =
       assert.match(answer, /neither recorded nor cut/);
       assert.match(await run(use(line)), expected);
       await say(`ana: audit ${id}`);
-      await waitFor(new RegExp(`was admitted for ${subresource} in pod shop/`), 10_000);
+      await waitFor(new RegExp(`got a report of ${subresource} in pod shop/`), 10_000);
     } finally {
       await say(`ana: revoke ${id}`);
     }
