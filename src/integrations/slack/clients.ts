@@ -10,6 +10,7 @@ import { isTokenFailure, SlowListing, toFailure } from "./failure.ts";
 import { httpPost } from "./http-post.ts";
 import { slackLogger } from "./logger.ts";
 import type { Method } from "./scopes.ts";
+import type { SlackTime } from "./slack-time.ts";
 
 export interface Clients {
   /** For views.* and ephemeral answers, which must arrive within Slack's three seconds or not at all. */
@@ -36,6 +37,7 @@ export interface ClientSettings {
   readonly apiUrl?: string;
   readonly log: Log;
   readonly token?: TokenListener;
+  readonly time?: Pick<SlackTime, "watch">;
 }
 
 /** In a large workspace these take far longer than other calls. */
@@ -61,7 +63,8 @@ export function makeClients(settings: ClientSettings, wrap: (api: Api) => Api = 
 }
 
 function makeApi(settings: ClientSettings, timing: Pick<WebClientOptions, "timeout" | "retryConfig">): Api {
-  const client = new WebClient(settings.botToken, { ...webOptions(settings), ...timing, fetch: httpPost });
+  const fetch = settings.time?.watch(httpPost) ?? httpPost;
+  const client = new WebClient(settings.botToken, { ...webOptions(settings), ...timing, fetch });
   // A listing can have megabytes, and `fetch` asks for it compressed.
   const listingClient = new WebClient(settings.botToken, {
     ...webOptions(settings),

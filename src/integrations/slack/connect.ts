@@ -25,6 +25,7 @@ import { handle } from "./receive/handle.ts";
 import { makeSeen } from "./seen.ts";
 import { selectSupport } from "./select-support.ts";
 import { makeSharingGuard, type SharingGuard } from "./sharing-guard.ts";
+import { makeSlackTime, type SlackTime } from "./slack-time.ts";
 import { type SocketSettings, socketReceiver } from "./socket-receiver.ts";
 import { type StartWait, waitWithoutLimit } from "./start-wait.ts";
 import { tokenRefused, watchToken } from "./token-watch.ts";
@@ -58,6 +59,7 @@ export interface SlackSession {
   readonly settings: SlackSettings;
   readonly clients: Clients;
   readonly sharing: SharingGuard;
+  readonly time: SlackTime;
   /** Why Slack rejects the bot's token, as text for people; null while it accepts it. */
   readonly tokenRefusal: () => Promise<string | null>;
   readonly home: SlackWorkspace;
@@ -109,8 +111,9 @@ export async function openSlackSession(
   }
   const { clock, log } = ports;
   const token = watchToken({ clock, log });
+  const time = makeSlackTime(settings.machineClock ?? clock);
   const blockSupport = new BlockSupport(clock, settings.blocks ?? "auto");
-  const { urgent, outbox, lookup } = makeClients({ ...settings, log, token: token.heard }, (api) =>
+  const { urgent, outbox, lookup } = makeClients({ ...settings, log, time, token: token.heard }, (api) =>
     withBlockFallback(api, { support: blockSupport, clock, log }),
   );
   const { home, wrap, ...confirmation } = await confirmWorkspace(lookup, ports, stored);
@@ -122,6 +125,7 @@ export async function openSlackSession(
     mode: (settings.appToken ?? "") === "" ? "http" : "socket",
     clients,
     sharing,
+    time,
     tokenRefusal: async () => {
       const code = await token.refusedWith(clients.lookup);
       return code === null ? null : Object.values(tokenRefused(code)).join(" ");
@@ -240,6 +244,7 @@ function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<Sl
     naming: slackSession.naming,
     sharing: slackSession.sharing,
     machineClock: settings.machineClock ?? clock,
+    time: slackSession.time,
     blockSupport,
     selects: selectSupport(slackSession.mode, clock),
     peopleFirst,

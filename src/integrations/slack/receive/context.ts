@@ -14,6 +14,7 @@ import type { RespondOutcome } from "../respond.ts";
 import type { Seen } from "../seen.ts";
 import type { SelectSupport } from "../select-support.ts";
 import type { SharingGuard } from "../sharing-guard.ts";
+import type { SlackTime } from "../slack-time.ts";
 import type { SlackWorkspace } from "../workspace.ts";
 
 export interface SlackContext {
@@ -26,6 +27,7 @@ export interface SlackContext {
   readonly clock: Clock;
   /** With PostgreSQL, `clock` has the database's time instead. */
   readonly machineClock: Pick<Clock, "now">;
+  readonly time: Pick<SlackTime, "aheadMs">;
   readonly log: Log;
   readonly files: FileAccess;
   /** The slash command without its slash. */

@@ -55,9 +55,14 @@ const lateAfterMs = 45_000;
 
 function findLateness(slack: SlackContext, { message }: Message, editedTs: string | null): Origin["late"] {
   const sentAt = Math.floor(Number(editedTs ?? message.ts) * 1_000);
-  // One clock that is ahead of Slack's must not make every command late.
-  const ageMs = Math.min(slack.clock.now(), slack.machineClock.now()) - sentAt;
+  const ageMs = nowInSlack(slack) - sentAt;
   return ageMs > lateAfterMs ? { sentAt, ageMs, messageId: `${message.channelId}:${message.ts}` } : undefined;
+}
+
+/** A message has Slack's time. A clock that differs from Slack's must not change its age. */
+function nowInSlack({ clock, machineClock, time }: SlackContext): number {
+  const aheadMs = time.aheadMs();
+  return aheadMs === 0 ? Math.min(clock.now(), machineClock.now()) : machineClock.now() - aheadMs;
 }
 
 function alreadyHandled(waiting: RequestId | undefined): Refusal {
