@@ -40,7 +40,10 @@ export interface OpenedAuditLog {
   readonly newestAt: number;
 }
 
-export type AuditLogContext = Pick<AppContext, "config" | "clock" | "log" | "notifier" | "closing" | "database">;
+export type AuditLogContext = Pick<
+  AppContext,
+  "config" | "clock" | "log" | "notifier" | "closing" | "database" | "whyReadOnly"
+>;
 
 export const acceptLogFile = ({ dataDirectory }: Pick<Config, "dataDirectory">): string =>
   join(dataDirectory, "accept-log");
@@ -53,6 +56,7 @@ export async function openAuditLog({
   notifier,
   closing,
   database,
+  whyReadOnly,
 }: AuditLogContext): Promise<OpenedAuditLog> {
   const directory = config.dataDirectory;
   const folder = join(directory, "keys");
@@ -62,7 +66,7 @@ export async function openAuditLog({
   }
   const wentBack = (loss: AuditLoss): void => notifier.ring({ audit: 0, loss });
   const options = { directory, clock, random: randomBytes, seal: hashRecord, committed: notifier.ring, wentBack };
-  const store = await (database === null ? openStore({ ...options, log }) : database.open(options));
+  const store = await (database === null ? openStore({ ...options, log, whyReadOnly }) : database.open(options));
   closing.add(() => store.close());
   const newestAt = (await store.audit.head())?.at ?? 0;
   const restores = new Restores({ store, clock, auditChannel: (tx) => storedAuditChannel(tx, config) });

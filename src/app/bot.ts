@@ -37,6 +37,8 @@ export interface BotOptions {
   readonly wrapDirectory?: (directory: People) => People;
   /** Replaces the providers that the configuration names, for tests. */
   readonly openProviders?: OpenProviders;
+  /** Replaces the measurement of a directory's free space that decides on a read-only start; for tests. */
+  readonly freeBytesOf?: (directory: string) => number;
   /** Replaces Slack's documented rate limits, to measure the bot without them. */
   readonly pace?: Pace;
   /** False sends routine updates and audit lines without holding them; for scripts and tests. */

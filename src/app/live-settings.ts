@@ -11,6 +11,7 @@ import type { LiveSystems } from "./live.ts";
 import { openLiveSystems } from "./live.ts";
 import type { StartupComponents } from "./opened.ts";
 import type { OpenedPlugins } from "./plugins/open.ts";
+import { checkWritable } from "./read-only-run.ts";
 import type { ReplicaSync } from "./replica-sync.ts";
 import { noReplicaSync, startReplicaSync } from "./replica-sync.ts";
 import { makePendingRestart } from "./when-idle.ts";
@@ -57,7 +58,7 @@ export async function followSettings(
   const reloaders = { links: readLinks, settings: () => reloadWithRestores(components, reload) };
   const replicaSync = base.database === null ? noReplicaSync : await startReplicaSync({ ...base, store, reloaders });
   base.closing.add(() => replicaSync.stop());
-  const blockers = listBlockers(components, replicaSync);
+  const blockers = listBlockers(base, components, replicaSync);
   const checkChangesAllowed = (): Refusal | null => firstRefusal(blockers);
   return {
     liveSystems,
@@ -92,14 +93,14 @@ async function reloadWithRestores(
   if (wasWaiting && record.restores.waiting() === null) void checkpointer.check();
 }
 
-function listBlockers(components: StartupComponents, replicaSync: ReplicaSync): ChangeBlockers {
+function listBlockers(base: AppContext, components: StartupComponents, replicaSync: ReplicaSync): ChangeBlockers {
   const { record, checkpointer, clockWatch, policy } = components;
   return {
     restore: () => record.restores.refusal(),
     record: () => checkpointer.logRefusal(),
     checkpoints: () => checkpointer.savingRefusal(),
     clock: clockWatch.refusal,
-    store: replicaSync.refusal,
+    store: () => checkWritable(base) ?? replicaSync.refusal(),
     restart: policy.restartRefusal,
   };
 }

@@ -23,13 +23,17 @@ function observerOf({ clock, runner }: Process, store: Store): Observer {
 }
 
 export function adminNotifier(
-  base: Process & Pick<AppContext, "config" | "notifier">,
+  base: Process & Pick<AppContext, "config" | "notifier" | "closing">,
   { store, workspace }: { readonly store: Store; readonly workspace: Pick<Workspace, "reached" | "adminChannel"> },
 ): WatchOptions["notify"] {
   const { dataDirectory } = base.config;
   const channelId = workspace.adminChannel;
   let stored: Outages = {};
   let unstored = readOutagesFile(dataDirectory);
+  // A full disk did not take the file, and a read-only run ends as soon as there is room.
+  base.closing.add(async () => {
+    if (Object.keys(unstored).length > 0) await writeOutagesFile(dataDirectory, unstored);
+  });
 
   async function queueNotices(tx: Tx, parts: Parts): Promise<Outages> {
     const observer = observerOf(base, store);

@@ -8,6 +8,7 @@ import { guardedStore } from "../dispatch/privacy/guarded-store.ts";
 import type { OpenedAuditLog } from "./audit-log.ts";
 import { startCheckpoints } from "./audit-log.ts";
 import { type AppContext, makeWriteNotifier } from "./base.ts";
+import { reportClockSkew } from "./clock-skew.ts";
 import { jumpRefusal, watchClock } from "./clock-watch.ts";
 import { makeClosing } from "./closing.ts";
 import { clockRefusal, connectConfiguredDatabase } from "./database.ts";
@@ -17,6 +18,7 @@ import { checkNewChannels, checkNewPlugins, checkOpenable } from "./openable.ts"
 import type { RunOptions, StartupComponents } from "./opened.ts";
 import type { Operations } from "./operations.ts";
 import { type AcceptedPolicy, type AcceptedPolicySettings, openPolicy } from "./policy.ts";
+import { isReadOnly } from "./read-only-run.ts";
 import { openWorkspace, type Workspace } from "./slack.ts";
 import { steadyClock } from "./steady-clock.ts";
 import { readVersion } from "./version.ts";
@@ -49,6 +51,7 @@ export async function openContext(options: RunOptions): Promise<OpenedContext> {
     log,
     ...chooseClock(options, database),
     database,
+    whyReadOnly: options.whyReadOnly,
     closing,
     wrapDirectory: options.wrapDirectory ?? ((directory) => directory),
     version: readVersion(),
@@ -88,9 +91,16 @@ export async function openComponents(base: AppContext, startup: Startup): Promis
   const onQueued = (): void => base.notifier.ring({ audit: 0 });
   const clockWatch = watchClock({ ...base, ...record, channelId: channels.audit, onQueued });
   base.closing.add(() => clockWatch.stop());
+  reportClockSkew({
+    ...base,
+    store: record.store,
+    slackTime: workspace.reached.time,
+    channelId: workspace.adminChannel,
+  });
   const policy = await openPolicy({
     ...acceptedPolicySettings(base, options, { store: record.store, workspace }),
     started: startConfig,
+    isReadOnly: isReadOnly(base),
     ...(options.postsWelcome && { onFirstStart: (tx) => putWelcome(tx, options.config, channels.approvals) }),
   });
   return { options, record, workspace, operations, checkpointer, clockWatch, commandLine, policy };

@@ -50,6 +50,7 @@ import type { OpenedIdentity } from "./identity.ts";
 import type { LiveSettings } from "./live-settings.ts";
 import type { StartupComponents } from "./opened.ts";
 import { secretLookup } from "./own-secrets.ts";
+import { isReadOnly } from "./read-only-run.ts";
 import { lazyRenderer } from "./renderer.ts";
 
 /** Loaded at the first signed vote. A log can have some while the web page is off. */
@@ -83,7 +84,7 @@ export async function openDispatch(
     checkIdentity: (answered) => acceptedClusters.check(answered, () => followRenames(dispatch.handling.deps)),
   });
   closing.add(() => clusters.close());
-  await acceptedClusters.start(clusters.addresses());
+  if (!isReadOnly(base)) await acceptedClusters.start(clusters.addresses());
   const freezesNow = freezesInStore(record.store, clock);
   const { onCall, accessTargets, systems } = settings.liveSystems;
   const currentPolicy = (): Policy => inForce().policy;
@@ -170,7 +171,7 @@ export async function openDispatch(
         (await findCredentials(text)).map((found) => `${found.kind} in line ${found.line}`),
     },
   );
-  await followRenames(dispatch.handling.deps);
+  if (!isReadOnly(base)) await followRenames(dispatch.handling.deps);
   clusters.start();
   return { dispatch, clusters };
 }

@@ -54,6 +54,8 @@ export interface AcceptedPolicySettings extends StartContext {
   readonly auditChannel: string;
   /** The configuration with which Slack and tracing were opened. Another replica may have changed it since. */
   readonly started?: Config;
+  /** The stored settings stay in force, and the start accepts and announces nothing. */
+  readonly isReadOnly?: boolean;
   /** Reads the file again. */
   readonly reread: () => Config | ConfigErrors;
   /** Returns why the bot could not start with that configuration, such as an unset variable, or null if it could. */
@@ -68,7 +70,9 @@ export interface AcceptedPolicySettings extends StartContext {
  * Throws if the accepted policy no longer works with the file.
  */
 export async function openPolicy(settings: AcceptedPolicySettings): Promise<AcceptedPolicy> {
-  let accepted = await acceptAtStart(settings);
+  const { isReadOnly = false } = settings;
+  const stored = isReadOnly ? await readAccepted(settings.store) : null;
+  let accepted = stored ?? (await acceptAtStart(settings));
   let config = withAccepted(settings.config, accepted, settings.context);
   const { started = config } = settings;
   let announcedDigest: Digest | null = null;
@@ -129,7 +133,7 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
       settings.onQueued();
     },
   };
-  await policy.checkFile();
+  if (!isReadOnly) await policy.checkFile();
   return policy;
 }
 

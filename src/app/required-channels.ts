@@ -2,7 +2,7 @@
 import type { Config } from "../core/config/config.ts";
 import { mapAt, textAt } from "../core/json/json.ts";
 import type { Log } from "../core/ports/log.ts";
-import type { Store } from "../core/ports/store.ts";
+import { type Store, StoreUnavailable } from "../core/ports/store.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 
 interface LookupContext {
@@ -52,8 +52,13 @@ export async function requiredChannelId({ store, log, lookUp }: LookupContext, n
   return storedId;
 }
 
-function storeChannelId(store: Store, name: string, id: string): Promise<void> {
-  return store.transact(async (tx) => {
-    await tx.settings.set("channel-ids", { ...mapAt(await tx.settings.get("channel-ids")), [name]: id });
-  });
+/** The id is only needed after a rename or without Slack, so a store that takes no writes stops no start. */
+async function storeChannelId(store: Store, name: string, id: string): Promise<void> {
+  try {
+    await store.transact(async (tx) => {
+      await tx.settings.set("channel-ids", { ...mapAt(await tx.settings.get("channel-ids")), [name]: id });
+    });
+  } catch (error) {
+    if (!(error instanceof StoreUnavailable)) throw error;
+  }
 }

@@ -1,4 +1,4 @@
-// Restarts the bot within the process when newly accepted settings need a restart.
+// Restarts the bot within the process when a run asks for it, such as for newly accepted settings.
 import type { Log } from "../core/ports/log.ts";
 import type { Bot } from "./bot.ts";
 
@@ -22,7 +22,7 @@ export async function runWithRestarts(open: () => Promise<BotRun>, log: Log): Pr
   };
   const restart = async (run: BotRun): Promise<void> => {
     if (isStopping) return;
-    log.info("restarting to apply accepted settings");
+    log.info("restarting");
     try {
       await run.stop();
       current = await open();

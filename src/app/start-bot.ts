@@ -19,6 +19,7 @@ import { openOperations } from "./operations.ts";
 import { assertOwnSecretsNotShared } from "./own-secrets.ts";
 import type { Pruning } from "./pruning.ts";
 import { openPruning, schedulePruning } from "./pruning.ts";
+import { isReadOnly, openRunByRoom } from "./read-only-run.ts";
 import { type BotRun, runWithRestarts } from "./restart-loop.ts";
 import { serveBot } from "./serve-bot.ts";
 import { keepGroupsFresh } from "./slack.ts";
@@ -35,7 +36,7 @@ export async function startBot(options: BotOptions): Promise<Bot> {
   const { reread = () => options.config } = options;
   let config = options.config;
   const open = async (): Promise<BotRun> => {
-    const opened = await openRun({ ...options, config, reread });
+    const opened = await openRunByRoom({ ...options, config, reread }, openRun);
     // A restart reads the file again for the parts that need no approval. A file with errors is ignored.
     const restartNeeded = opened.restartNeeded.then(() => {
       const fileConfig = reread();
@@ -62,7 +63,7 @@ async function openRun(options: RunOptions): Promise<BotRun> {
 
     const context = { ...base, config: base.inForce() };
     keepGroupsFresh(base, components.workspace);
-    await recordStart(context, components.record.store, components.workspace.channels.audit);
+    if (!isReadOnly(base)) await recordStart(context, components.record.store, components.workspace.channels.audit);
     return await startServices(context, components);
   } catch (error) {
     await base.closing.close();
@@ -86,11 +87,11 @@ async function startServices(base: AppContext, components: StartupComponents): P
 
   await record.restores.resetWith(() => resetAfterRestore(dispatch.handling.deps).then(identity.readLinks));
   components.commandLine.setAcceptance(() => applyAcceptance(components, settings));
-  await dispatch.start();
+  if (!isReadOnly(base)) await dispatch.start();
   base.closing.add(() => dispatch.stop());
 
   const pruning = await startPruning(base, components, settings);
-  await settings.configureFeatures();
+  if (!isReadOnly(base)) await settings.configureFeatures();
   const { pace, joins } = options;
   // The workers start after the port has opened, but stop after it: they send the answers to the last commands.
   const closing = makeClosing(base.log);
@@ -116,7 +117,7 @@ async function startPruning(
   const auditChannel = workspace.channels.audit;
   const pruning = openPruning(base, { record, checkpointer, auditChannel, checkChangesAllowed });
   commandLine.setPruning(pruning);
-  await schedulePruning(base, record.store);
+  if (!isReadOnly(base)) await schedulePruning(base, record.store);
   return pruning;
 }
 

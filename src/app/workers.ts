@@ -17,6 +17,7 @@ import { withdrawLateNotice } from "./notify-admins.ts";
 import type { OpenedComponents } from "./opened.ts";
 import type { Operations } from "./operations.ts";
 import type { Pruning } from "./pruning.ts";
+import { isReadOnly } from "./read-only-run.ts";
 
 export function startWorkers(
   base: AppContext,
@@ -54,9 +55,12 @@ export function startWorkers(
       );
     },
   };
-  const outbox = startOutbox(workspace.reached, outboxStore, lease, { pace, joins, isAlone: database === null });
-  closing.add(() => outbox.stop());
-  notifier.listen(({ messages = [], loss }) => (loss === undefined ? outbox.told(messages) : outbox.forget()));
+  // A message that can't be marked as sent would be sent again.
+  if (!isReadOnly(base)) {
+    const outbox = startOutbox(workspace.reached, outboxStore, lease, { pace, joins, isAlone: database === null });
+    closing.add(() => outbox.stop());
+    notifier.listen(({ messages = [], loss }) => (loss === undefined ? outbox.told(messages) : outbox.forget()));
+  }
   const allHandlers = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job };
   const handlers = withRestoreHold(allHandlers, record.restores, clock);
   return startJobs(base, { store, handlers, waits: dispatch.waits, queue, isAlone: database === null });

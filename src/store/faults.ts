@@ -1,4 +1,5 @@
 // Classifies SQLite errors as an unavailable store or a bug, and checks the free disk space.
+import { statfsSync } from "node:fs";
 import type { WorkerReply, WorkerSettings } from "./worker-messages.ts";
 
 /** SQLite's primary result codes for problems with the disk or the file (sqlite.org/rescode.html). */
@@ -32,4 +33,14 @@ export function checkFreeSpace(
   if (free >= settings.minFreeBytes) return null;
   const mib = (bytes: number) => `${Math.floor(bytes / 1024 / 1024)} MiB`;
   return `only ${mib(free)} free under ${settings.directory}, but ${mib(settings.minFreeBytes)} are needed: free some space`;
+}
+
+export function readFreeBytes(directory: string): number {
+  const { bavail, bsize } = statfsSync(directory);
+  return bavail * bsize;
+}
+
+/** Whether a read-only store refused a write, or lacks what a migration that is still to run would add. */
+export function needsWrite(error: unknown): boolean {
+  return error instanceof Error && /readonly database|^no such (table|column)|has no column named/.test(error.message);
 }

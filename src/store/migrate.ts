@@ -23,16 +23,7 @@ export async function migrate(
   list: readonly Migration[],
   { now, requireFreeSpace }: MigrateOptions,
 ): Promise<void> {
-  const read = await worker.send({
-    to: "writer",
-    begin: false,
-    end: "none",
-    statements: [
-      { sql: migrationsTable, params: [] },
-      { sql: "SELECT name FROM migrations ORDER BY name", params: [] },
-    ],
-  });
-  const applied = new Set(read[1]?.rows.map((row) => String(row.name)) ?? []);
+  const applied = await readApplied(worker);
   requireKnownMigrations(applied, list);
   const pending = list.filter(({ name }) => !applied.has(name));
   if (applied.size > 0 && pending.length > 0) requireFreeSpace();
@@ -47,6 +38,19 @@ export async function migrate(
       ],
     });
   }
+}
+
+export async function readApplied(worker: WorkerClient): Promise<ReadonlySet<string>> {
+  const read = await worker.send({
+    to: "writer",
+    begin: false,
+    end: "none",
+    statements: [
+      { sql: migrationsTable, params: [] },
+      { sql: "SELECT name FROM migrations ORDER BY name", params: [] },
+    ],
+  });
+  return new Set(read[1]?.rows.map((row) => String(row.name)) ?? []);
 }
 
 /** Throws if a newer version has migrated the database. */

@@ -6,6 +6,7 @@ import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
 import type { StoredLine } from "../core/ports/store.ts";
 import type { AuditHead } from "./backend.ts";
+import { readFreeBytes } from "./faults.ts";
 import type { Row } from "./worker-messages.ts";
 
 /** Whether a live process holds the data directory. Takes no lock, which would keep a bot from starting. */
@@ -50,13 +51,21 @@ function requireReadable(file: string): void {
 }
 
 /**
- * SQLite keeps its WAL index in a file next to the database, even for readers. For a snapshot it must create none: the
- * index is in memory, nothing is locked, and data that is only in the WAL is still read.
+ * SQLite keeps its WAL index in a file next to the database, even for readers. For a snapshot it must create none, and on a
+ * full disk it can't: the index is then in memory, nothing is locked, and data that is only in the WAL is still read.
  */
 export function openOffline(directory: string): DatabaseSync {
   const file = join(directory, "store.db");
   requireReadable(file);
-  return isSnapshot(directory) ? openUnlocked(file) : new DatabaseSync(file, { readOnly: true, timeout: 1_000 });
+  if (isSnapshot(directory) || isStoppedOnFullDisk(directory)) return openUnlocked(file);
+  return new DatabaseSync(file, { readOnly: true, timeout: 1_000 });
+}
+
+/** Far more than the index needs, and far less than a bot needs to write. */
+const indexRoomBytes = 1024 * 1024;
+
+function isStoppedOnFullDisk(directory: string): boolean {
+  return readFreeBytes(directory) < indexRoomBytes && !isInUse(directory);
 }
 
 /** Only for a file that nobody writes. */
@@ -83,6 +92,10 @@ export function storedFirstLine(directory: string): string | null {
 /** Whether the store holds any request. */
 export function hasRequests(directory: string): boolean {
   return storedRow(directory, "requests", "SELECT id FROM requests LIMIT 1") !== null;
+}
+
+export function countMigrations(directory: string): number {
+  return Number(storedRow(directory, "migrations", "SELECT COUNT(*) AS count FROM migrations")?.count ?? 0);
 }
 
 /** A setting's JSON as it is stored; null where there is none. */

@@ -1,14 +1,15 @@
 // Opens the SQLite store of a data directory: one process, one file, and durable commits.
 
-import { chmodSync, mkdirSync, statfsSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { chmodSync, mkdirSync, statSync } from "node:fs";
 import type { RandomBytes } from "../core/ids.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
 import { createDatabase } from "./dialect.ts";
+import { readFreeBytes } from "./faults.ts";
 import { loadStoreKey, type Send } from "./key-fingerprint.ts";
-import { migrate } from "./migrate.ts";
+import { migrate, readApplied, requireKnownMigrations } from "./migrate.ts";
 import { migrations } from "./migrations/index.ts";
+import { minFreeBytes, upgradeBytes } from "./room.ts";
 import { createStore, type StoreOptions } from "./store-on.ts";
 import { WorkerClient } from "./worker-client.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
@@ -23,6 +24,8 @@ export interface OpenStoreOptions extends StoreOptions {
   readonly deadlineMs?: number;
   /** No transaction begins with less free space. Default 64 MiB. */
   readonly minFreeBytes?: number;
+  /** Opens an existing store read-only, without migrating it. Each write throws `StoreUnavailable` with this cause. */
+  readonly whyReadOnly?: (() => string) | undefined;
   /** For tests of a full disk: the most pages that the database may have. */
   readonly maxPages?: number;
   /** For tests of a hanging disk: receives a function that pauses and resumes the database's thread. */
@@ -34,7 +37,7 @@ export interface OpenStoreOptions extends StoreOptions {
  * an Error when a newer version wrote it, or its key is another one.
  */
 export async function openStore(options: OpenStoreOptions): Promise<Store> {
-  const { directory, clock, log } = options;
+  const { directory, clock, log, whyReadOnly } = options;
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   try {
     chmodSync(directory, 0o700);
@@ -48,13 +51,16 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
     directory,
     log,
     deadlineMs: options.deadlineMs ?? 2_500,
-    minFreeBytes: options.minFreeBytes ?? 64 * 1024 * 1024,
+    minFreeBytes: options.minFreeBytes ?? minFreeBytes,
     busyTimeoutMs: 1_000,
     maxPages: options.maxPages ?? null,
+    whyReadOnly,
   });
   options.onHangSwitch?.((on) => worker.standStill(on));
   try {
-    await migrate(worker, migrations, { now: clock.now(), requireFreeSpace: () => requireFreeSpace(directory) });
+    if (whyReadOnly === undefined)
+      await migrate(worker, migrations, { now: clock.now(), requireFreeSpace: () => requireFreeSpace(directory) });
+    else requireKnownMigrations(await readApplied(worker), migrations);
     const send: Send = (statements) => worker.send({ to: "writer", begin: false, end: "none", statements });
     const sealer = { key: await loadStoreKey(send, { ...options, isShared: false }), random: options.random };
     const database = createDatabase((statement) => runRead(worker, statement));
@@ -80,19 +86,10 @@ const mib = 1024 * 1024;
  * Throws if less space is free than the store takes now.
  */
 export function requireFreeSpace(directory: string, freeBytes = readFreeBytes(directory)): void {
-  const needed = ["store.db", "store.db-wal"].reduce((sum, file) => sum + fileSize(join(directory, file)), 0);
+  const needed = upgradeBytes(directory);
   if (freeBytes >= needed) return;
   const inMib = (bytes: number): string => `${Math.ceil(bytes / mib)} MiB`;
   throw new Error(
     `The upgrade of the store needs ${inMib(needed)} of free space under ${directory}, but ${inMib(freeBytes)} are free. Nothing was changed. Free some space, then restart.`,
   );
-}
-
-function readFreeBytes(directory: string): number {
-  const { bavail, bsize } = statfsSync(directory);
-  return bavail * bsize;
-}
-
-function fileSize(file: string): number {
-  return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 }

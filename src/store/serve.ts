@@ -7,7 +7,8 @@ import type { MessagePort } from "node:worker_threads";
 import type { LRUCache } from "lru-cache";
 import { lruCache } from "../core/lru-cache.ts";
 import { errorMessage } from "../core/text/error-message.ts";
-import { checkFreeSpace, classifyFailure } from "./faults.ts";
+import { checkFreeSpace, classifyFailure, needsWrite } from "./faults.ts";
+import { openUnlocked } from "./offline.ts";
 import type {
   NumberedMessage,
   Row,
@@ -36,6 +37,9 @@ class NoSpace extends Error {}
 class Stale extends Error {}
 
 function openDatabase(file: string, settings: WorkerSettings): DatabaseSync {
+  // The directory's lock keeps writers away.
+  if (settings.isReadOnly === true) return openUnlocked(file);
+
   closeSync(openSync(file, "a", 0o600));
   chmodSync(file, 0o600);
   const db = new DatabaseSync(file, { timeout: settings.busyTimeoutMs, enableForeignKeyConstraints: true });
@@ -51,7 +55,8 @@ export function lockDirectory(directory: string): DatabaseSync {
   const file = join(directory, "store.lock");
   closeSync(openSync(file, "a", 0o600));
   const db = new DatabaseSync(file, { timeout: 0 });
-  db.exec("BEGIN EXCLUSIVE");
+  // A journal file would need room on the disk.
+  db.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
   return db;
 }
 
@@ -82,16 +87,24 @@ function runMessage(
   workerMessage: NumberedMessage,
   settings: WorkerSettings,
 ): readonly StatementResult[] {
-  if (workerMessage.begin) {
-    const spaceProblem = checkFreeSpace(statfsSync(settings.directory), settings);
-    if (spaceProblem !== null) throw new NoSpace(spaceProblem);
-    connection.db.exec("BEGIN IMMEDIATE");
-  }
+  if (workerMessage.begin) begin(connection, settings);
   const results = workerMessage.statements.map((statement) => run(connection, statement));
   if (isStale(workerMessage, settings)) throw new Stale("given up");
   if (workerMessage.end === "commit") connection.db.exec("COMMIT");
   if (workerMessage.end === "rollback") rollBack(connection);
   return results;
+}
+
+/** In a read-only store, a transaction fails only at its first write. */
+function begin({ db }: Connection, settings: WorkerSettings): void {
+  if (settings.isReadOnly === true) {
+    db.exec("BEGIN");
+    return;
+  }
+
+  const spaceProblem = checkFreeSpace(statfsSync(settings.directory), settings);
+  if (spaceProblem !== null) throw new NoSpace(spaceProblem);
+  db.exec("BEGIN IMMEDIATE");
 }
 
 function isStale(workerMessage: NumberedMessage, settings: WorkerSettings): boolean {
@@ -102,7 +115,8 @@ function rollBack(connection: Connection): void {
   if (connection.db.isTransaction) connection.db.exec("ROLLBACK");
 }
 
-function classifyWorkerError(error: unknown): ReturnType<typeof classifyFailure> {
+function classifyWorkerError(error: unknown, settings: WorkerSettings): ReturnType<typeof classifyFailure> {
+  if (settings.isReadOnly === true && needsWrite(error)) return "read-only";
   if (error instanceof Conflict) return "conflict";
   if (error instanceof NoSpace) return "unavailable";
   return error instanceof Stale ? "stale" : classifyFailure(error);
@@ -131,7 +145,7 @@ function open(port: Port, settings: WorkerSettings): void {
       const results = runMessage(connection, workerMessage, settings);
       port.postMessage({ kind: "done", id: workerMessage.id, results } satisfies WorkerReply);
     } catch (error) {
-      const why = classifyWorkerError(error);
+      const why = classifyWorkerError(error, settings);
       let message = errorMessage(error);
       try {
         if (workerMessage.to === "writer") rollBack(writer);

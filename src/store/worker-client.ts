@@ -9,10 +9,12 @@ export class StoreInUse extends Error {
   override readonly name = "StoreInUse";
 }
 
-export interface WorkerClientOptions extends Omit<WorkerSettings, "shared"> {
+export interface WorkerClientOptions extends Omit<WorkerSettings, "shared" | "isReadOnly"> {
   /** A message unanswered for this long has failed. So does every other, until the worker answers again. */
   readonly deadlineMs: number;
   readonly log: Log;
+  /** Opens the database read-only, and gives the cause for each write that is refused. */
+  readonly whyReadOnly?: (() => string) | undefined;
 }
 
 /** Opening may have to recover the journal of a killed process. */
@@ -51,10 +53,10 @@ export class WorkerClient {
 
   /** Opens the database. Throws `StoreInUse` when another process holds it, `StoreUnavailable` when it can't be opened. */
   static async open(options: WorkerClientOptions): Promise<WorkerClient> {
-    const { deadlineMs: _, log: __, ...settings } = options;
+    const { deadlineMs: _, log: __, whyReadOnly, ...settings } = options;
     const shared = new SharedArrayBuffer(8);
     const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js";
-    const workerData: WorkerSettings = { ...settings, shared };
+    const workerData: WorkerSettings = { ...settings, shared, isReadOnly: whyReadOnly !== undefined };
     const worker = new Worker(new URL(file, import.meta.url), { workerData });
     const first = await new Promise<WorkerReply>((resolve, reject) => {
       const timer = setTimeout(() => {
@@ -124,6 +126,7 @@ export class WorkerClient {
     this.#waiting.delete(reply.id);
     clearTimeout(waiting.timer);
     if (reply.kind === "done") waiting.resolve(reply.results);
+    else if (reply.why === "read-only") waiting.reject(new StoreUnavailable(this.#options.whyReadOnly?.()));
     else if (reply.why === "unavailable" || reply.why === "stale") waiting.reject(new StoreUnavailable(reply.message));
     else waiting.reject(new Error(`the database refused a statement: ${reply.message}`));
   }

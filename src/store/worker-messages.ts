@@ -46,8 +46,11 @@ export type WorkerReply =
   | {
       readonly kind: "failed";
       readonly id: number;
-      /** `unavailable`: disk, space or permissions. `stale`: the epoch is over. `conflict`: `mustChange` failed. `sql`: a bug. */
-      readonly why: "unavailable" | "stale" | "conflict" | "sql";
+      /**
+       * `unavailable`: disk, space or permissions. `read-only`: the store was opened so. `stale`: the epoch is over.
+       * `conflict`: `mustChange` failed. `sql`: a bug.
+       */
+      readonly why: "unavailable" | "read-only" | "stale" | "conflict" | "sql";
       readonly message: string;
     };
 
@@ -55,6 +58,7 @@ export interface WorkerSettings {
   readonly directory: string;
   /** No transaction begins with less free space than this. */
   readonly minFreeBytes: number;
+  readonly isReadOnly?: boolean;
   readonly busyTimeoutMs: number;
   /** Shared: [0] is the epoch; a non-zero [1] pauses the worker, for tests of a hanging disk. */
   readonly shared: SharedArrayBuffer;

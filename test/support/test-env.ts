@@ -61,7 +61,9 @@ export interface BotEnv {
       BotOptions,
       "clock" | "over" | "clusterNamesOf" | "accessTargets" | "openProviders" | "wrapDirectory" | "postsWelcome"
     > &
-      Partial<Pick<BotOptions, "config" | "reread" | "secrets" | "log" | "pace" | "joins" | "minUptimeMs">> & {
+      Partial<
+        Pick<BotOptions, "config" | "reread" | "secrets" | "log" | "pace" | "joins" | "minUptimeMs" | "freeBytesOf">
+      > & {
         /** False for a start while Slack is away: it resolves without a connection. */
         readonly waitsForSlack?: false;
       },

@@ -1,7 +1,10 @@
 // Tests that each announced outage gets one end, over restarts and replicas, and that none is announced after its end.
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { makeWriteNotifier } from "../../../src/app/base.ts";
+import { makeClosing } from "../../../src/app/closing.ts";
 import { type ComponentState, updateHealth } from "../../../src/app/health/transitions.ts";
 import { adminNotifier, withdrawLateNotice } from "../../../src/app/notify-admins.ts";
 import type { Config } from "../../../src/core/config/config.ts";
@@ -19,6 +22,7 @@ async function installation(t: TestContext, kind: "alone" | "replicas") {
   const config = { dataDirectory: temporaryDirectory(t) } as Config;
   const state = { isStoreDown: false, isSlackDown: false };
   const posted: string[] = [];
+  const closing = makeClosing(console);
   const store: Store = {
     ...real,
     exclusive: kind === "alone",
@@ -28,7 +32,7 @@ async function installation(t: TestContext, kind: "alone" | "replicas") {
   const reached = { settings: { command: "/ops" }, clients: { lookup: { call } } } as unknown as SlackSession;
 
   function start(runner: string) {
-    const base = { config, clock, runner, notifier: makeWriteNotifier() };
+    const base = { config, clock, runner, notifier: makeWriteNotifier(), closing };
     const notify = adminNotifier(base, { store, workspace: { reached, adminChannel: "C0OPS" } });
     let known: ReadonlyMap<string, ComponentState> = new Map();
 
@@ -56,7 +60,7 @@ async function installation(t: TestContext, kind: "alone" | "replicas") {
       for (const round of rounds) await round();
   }
 
-  return { start, pass, state, posted };
+  return { start, pass, state, posted, closing, directory: config.dataDirectory };
 }
 
 const [down, up] = [{ a: false }, { a: true }];
@@ -112,6 +116,18 @@ test("what was posted past a store that is down gets its end after a restart", a
   for (const runner of ["one", "two"]) await pass(1, start(runner)(down));
   state.isStoreDown = false;
   for (const runner of ["three", "four"]) await pass(1, start(runner)(up));
+  assert.deepEqual(posted, once);
+});
+
+test("an outage that a full disk could not keep is kept at the stop, and gets its end", async (t) => {
+  const { start, pass, state, posted, closing, directory } = await installation(t, "alone");
+  state.isStoreDown = true;
+  await pass(1, start("one")(down));
+  rmSync(join(directory, "announced-outages.json"));
+  await closing.close();
+
+  state.isStoreDown = false;
+  await pass(1, start("two")(up));
   assert.deepEqual(posted, once);
 });
 
