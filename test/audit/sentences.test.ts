@@ -54,6 +54,17 @@ test("every event is told in one sentence that names its people and hides no wor
     }
 });
 
+test("a stream is told as reported, since the webhook can't know its caller", () => {
+  const told = (holder: string | null): string => {
+    const details = { subresource: "exec", namespace: "shop", pod: "cart-0", cluster: "dev", holder };
+    const [record] = logOf([{ code: "stream.admitted", details }]);
+    return plainText(sentence(renderClause(record, new Names())));
+  };
+  const report = "The webhook got a report of exec in pod shop/cart-0 on dev";
+  assert.equal(told(null), `${report}, as the approved command, and allowed it.`);
+  assert.equal(told("U0DEV"), `${report}, under the grant of @U0DEV, and allowed it.`);
+});
+
 test("what reorders or hides text is shown", () => {
   const [record] = logOf([
     { code: "request.cancelled", actor: who("ana"), details: { reason: "a\u202eb\u200b\u0007" } },
