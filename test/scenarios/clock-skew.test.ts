@@ -9,7 +9,8 @@ import { ana, startTestEnv } from "../support/test-env.ts";
 
 test("a clock that is 90 s ahead of Slack's", async (t) => {
   const slackNow = (): number => slackClock.now() - 90_000;
-  let lateMs = 0;
+  // A message never gets an earlier time than the one before it, so the late one comes first.
+  let lateMs = 240_000;
   const testEnv = await startTestEnv(t, { slack: { clock: { ...slackClock, now: () => slackNow() - lateMs } } });
   const { slack } = testEnv;
   const setDate = ({ request, response }): void => {
@@ -25,7 +26,6 @@ test("a clock that is 90 s ahead of Slack's", async (t) => {
   };
 
   await t.test("makes no message late, and is left out of the age of one that is", async () => {
-    lateMs = 240_000;
     assert.match(await mention("restart cart because it hangs"), /Slack delivered this 4m late/);
     lateMs = 0;
     const answer = await mention("restart checkout because it hangs");
