@@ -11,6 +11,9 @@ export interface SignInAddresses {
 
 export const originOf = (port: number): string => `http://127.0.0.1:${port}`;
 
+/** Browsers make no passkey for an IP address. */
+export const webOriginOf = (port: number): string => `http://localhost:${port}`;
+
 /** The wanted ports where they are free, others where they are not. */
 export async function freeAddresses(wanted: SignInAddresses): Promise<SignInAddresses> {
   const bot = await holdPort(wanted.botPort);

@@ -4,7 +4,7 @@ import { resourceUrl } from "../../src/core/config/agent-oauth.ts";
 import { type LocalIdp, startLocalIdp } from "../idp/idp.ts";
 import { demoPeople } from "../idp/people.ts";
 import type { LocalSlackOptions } from "../slack/local-slack.ts";
-import { originOf, type SignInAddresses } from "./addresses.ts";
+import { originOf, type SignInAddresses, webOriginOf } from "./addresses.ts";
 import { IDP_CLIENT, LOGIN_CLIENT, SLACK_CLIENT } from "./section.ts";
 
 export interface DemoSignIn {
@@ -27,7 +27,7 @@ export async function startDemoSignIn({ botPort, idpPort }: SignInAddresses, peo
       {
         clientId: IDP_CLIENT,
         clientSecret: secrets.providerClientSecret,
-        redirectUris: [`${back}/login/provider/callback`],
+        redirectUris: [`${back}/login/provider/callback`, `${webOriginOf(botPort)}/web/callback`],
         name: "Countersign",
       },
       {
