@@ -7,6 +7,7 @@ import { databaseRules, databaseSections } from "./database/section.ts";
 import { drillRule } from "./drills.ts";
 import { gitSection } from "./git/section.ts";
 import { incidentSections } from "./incidents.ts";
+import { webSection } from "./pager/section.ts";
 import { podCommandRules, podCommandsLine, podCommandsSection } from "./pod-commands.ts";
 import { runbookRule, runbookSections } from "./runbooks.ts";
 import { addressesIn, freeAddresses, movedTo, type SignInAddresses } from "./sign-in/addresses.ts";
@@ -127,7 +128,7 @@ ${signIn === null ? "" : drillRule(`groups: engineers${known}`) + watchRules(`gr
       replaces: two-people
 ${signIn === null ? "" : accessSection + runbookSections + podCommandsSection(clusters[0]?.name ?? "") + shortCommandsSection + watchesSection + incidentSections + demoPrices}${hasDatabase ? databaseSections : ""}audit:
   checkpoints: ${JSON.stringify(`${directory}/checkpoints`)}
-${signIn === null ? "" : `${identitySection(signIn)}${agentsSection}${systemSections(clusters[0]?.name ?? "")}${gitSection}`}http:
+${signIn === null ? "" : `${identitySection(signIn)}${webSection(signIn)}${agentsSection}${systemSections(clusters[0]?.name ?? "")}${gitSection}`}http:
   port: ${signIn?.botPort ?? "0"}
 operations:
   port: 0 # health checks and metrics, on any free port

@@ -1,4 +1,5 @@
 // The commands that the demo suggests to a newcomer first.
+import type { WebAddresses } from "./pager/section.ts";
 import type { PageState } from "./slack/page-protocol.ts";
 
 /** The story: alert, why, fix, approval, recovery. */
@@ -124,3 +125,11 @@ export const agentGreeting = (mcpUrl: string): PageState["greeting"][number] => 
   text: "/ops whoami",
   why: `Once Ana has signed in, her agent can read and propose. Give Claude Code or VS Code the MCP address ${mcpUrl}`,
 });
+
+export function webLinks(web: WebAddresses | null): PageState["links"] {
+  if (web === null) return [];
+  return [
+    { label: "The bot's web page", href: web.webUrl, why: "Requests and votes without Slack. Type /ops login first." },
+    { label: "The pager", href: web.pagerUrl, why: "Take this Slack down there, and roll back without it." },
+  ];
+}

@@ -34,9 +34,12 @@ import {
   execGreeting,
   gitGreeting,
   signInGreeting,
+  webLinks,
 } from "./greeting.ts";
 import { startNightlyRuns } from "./nightly-runs.ts";
 import { scenarioOf } from "./outage.ts";
+import { webAddresses } from "./pager/section.ts";
+import { startDemoPager } from "./pager/start.ts";
 import { type DemoPlugin, pluginGreeting } from "./plugin.ts";
 import { dataProgram } from "./quality/programs.ts";
 import { seedQuality } from "./quality/seed.ts";
@@ -154,6 +157,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       ...(sample !== null && configured.config.podCommands.length > 0 ? execGreeting : []),
       ...(hasDatabase ? databaseGreeting : []),
     ];
+    const web = webAddresses(configured.config, kept.signIn);
     const slack = await startLocalSlack({
       port: options.port,
       limits: options.isFast ? "off" : "on",
@@ -163,9 +167,11 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
         ? pluginGreeting(options.plugin)
         : [...demoGreeting, ...further.map((step) => ({ ...step, isLater: true }))],
       completions: configured.completions,
+      links: webLinks(web),
       ...(signIn === null ? {} : { signIn: signIn.slack }),
     });
     closing.push(() => slack.stop());
+    if (web !== null) closing.push((await startDemoPager({ port: web.pagerPort, webUrl: web.webUrl, slack })).stop);
     const systems = await startDemoSystems(() => (sample === null ? undefined : scenarioOf(sample.objects)));
     closing.push(() => systems.stop());
     const identity = signIn?.secrets ?? null;
@@ -188,6 +194,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       isSample: sample !== null,
       canSignIn: signIn !== null,
       mcpUrl,
+      web,
       hasGit,
       lacksDatabaseLibrary: sample !== null && !hasLibrary,
       callerPort: configured.config.file["approval-service"] === undefined ? null : bot.port,
@@ -202,7 +209,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
 /** Next to the page's, so that a second demo with a page of its own does not meet the first. */
 function portsBeside(page: number): SignInAddresses {
   const beside = (step: number) => (page === 0 || page + step > 65_535 ? 0 : page + step);
-  return { botPort: beside(100), idpPort: beside(101) };
+  return { botPort: beside(100), idpPort: beside(101), pagerPort: beside(102) };
 }
 
 function reaperKubeconfig(sample: SampleCluster, directory: string): string {

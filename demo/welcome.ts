@@ -2,6 +2,7 @@
 import { callerCommand } from "./caller.ts";
 import { installCommand } from "./database/library.ts";
 import { demoGreeting, gitGreeting, signInGreeting } from "./greeting.ts";
+import type { WebAddresses } from "./pager/section.ts";
 
 export interface WelcomeFacts {
   readonly pageUrl: string;
@@ -10,6 +11,7 @@ export interface WelcomeFacts {
   readonly canSignIn: boolean;
   /** Null where the configuration has no agents. */
   readonly mcpUrl: string | null;
+  readonly web: WebAddresses | null;
   readonly hasGit: boolean;
   readonly lacksDatabaseLibrary?: boolean;
   /** Where the approval service listens; null where the configuration has no caller. */
@@ -63,9 +65,18 @@ export function welcomeText(facts: WelcomeFacts): string {
 Countersign is running, with a local Slack${isSample ? " and a sample cluster" : ""}. No account is needed.
 
   Open    ${pageUrl}
-${steps}${signIn}${agent}${git}${caller}${database}
+${steps}${signIn}${agent}${webText(facts.web)}${git}${caller}${database}
   The policy is in ${kept.file}: change it and start again.${replaced}
   Ctrl-C stops it; the next start goes on where this one ended, --fresh starts over.
 
+`;
+}
+
+function webText(web: WebAddresses | null): string {
+  if (web === null) return "";
+  return `
+  Without Slack, after /ops login as Ana, Ben and Finn:
+     The bot's web page                ${web.webUrl}
+     The pager, which takes Slack down ${web.pagerUrl}
 `;
 }

@@ -30,7 +30,9 @@ body { margin: 0; background: #f4f4f5; color: #1d1c1d; }
 main { max-width: 26rem; margin: 2rem auto; padding: 1.5rem; background: #fff; border: 1px solid #ddd; border-radius: 10px; }
 @media (max-width: 30rem) { main { margin: 0; border: 0; border-radius: 0; min-height: 100vh; box-sizing: border-box; } }
 h1 { font-size: 1.35rem; line-height: 1.3; margin: 0 0 .5rem; }
+h2 { font-size: 1.1rem; }
 p { margin: .5rem 0; }
+a { overflow-wrap: anywhere; }
 .quiet { color: #5a5a5c; font-size: .9rem; }
 form { margin: 1rem 0 0; }
 button { display: block; width: 100%; min-height: 48px; margin: .5rem 0; padding: .5rem 1rem; font: inherit; text-align: left;

@@ -39,6 +39,7 @@ export interface LocalSlackOptions {
   /** Off: no rate limits. All other rules always hold. */
   readonly limits?: "on" | "off";
   readonly greeting?: PageState["greeting"];
+  readonly links?: PageState["links"];
   readonly completions?: PageState["completions"];
   /** HTTP mode: where the app takes events, commands and interactivity. */
   readonly http?: { readonly requestUrl: string };

@@ -79,6 +79,8 @@ export interface PageState {
     /** Listed under a heading of its own, after the first steps. */
     readonly isLater?: boolean;
   }[];
+  /** Other pages of the demo, shown after the steps. */
+  readonly links: readonly { readonly label: string; readonly href: string; readonly why: string }[];
   /** Words that may follow `/ops`, for completion: verb, usage and summary. */
   readonly completions: readonly { readonly verb: string; readonly usage: string; readonly summary: string }[];
 }

@@ -170,4 +170,4 @@ export function streamTo(inside: SlackContext, as: string, request: IncomingMess
 }
 
 /** What the program that starts the local Slack wants the page to say. */
-export type PageTexts = Pick<PageState, "greeting" | "completions">;
+export type PageTexts = Pick<PageState, "greeting" | "links" | "completions">;

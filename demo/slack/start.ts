@@ -96,7 +96,7 @@ export async function startLocalSlack(options: LocalSlackOptions): Promise<Local
     url: () => url,
   };
   for (const user of state.users.values()) if (user.onPage && !user.deleted) directChannel(inside, user.id);
-  const page = { greeting: options.greeting ?? [], completions: options.completions ?? [] };
+  const page = { greeting: options.greeting ?? [], links: options.links ?? [], completions: options.completions ?? [] };
   const server = createServer((request, response) => void route(inside, page, request, response));
   // On a busy machine, the end of an idle connection would reset a request that has just reused it.
   server.keepAliveTimeout = 0;

@@ -82,7 +82,23 @@ test("a new demo", async (t) => {
   await t.test("has outside systems, and its cluster over TLS, without which kubectl sends no token", () =>
     answersOutside(demo, directory),
   );
+  await t.test("links to the web page and the pager, which no other site can use", () => linksToPages(demo));
 });
+
+async function linksToPages(demo: Demo): Promise<void> {
+  const [webUrl = "", pagerUrl = ""] = (await stateOf(demo)).links.map(({ href }) => href);
+  assert.match(webUrl, /^http:\/\/localhost:\d+\/web$/);
+  assert.ok(demo.welcome.includes(webUrl) && demo.welcome.includes(pagerUrl), demo.welcome);
+  assert.match(await (await fetch(webUrl)).text(), /Sign in with Acme sign-in/);
+
+  const fromElsewhere = await fetch(`${pagerUrl}slack/down`, {
+    method: "POST",
+    headers: { origin: "https://other.example" },
+  });
+  const otherLink = await fetch(`${pagerUrl}calls`, { method: "POST", body: '{"link": "https://other.example/"}' });
+  assert.deepEqual([fromElsewhere.status, otherLink.status], [403, 400]);
+  assert.match(await (await fetch(pagerUrl)).text(), /Slack is up.*None yet/s);
+}
 
 async function diagnoses(demo: Demo): Promise<void> {
   const says = (state: PageState): string => state.messages.map((one) => JSON.stringify(one)).join("\n");

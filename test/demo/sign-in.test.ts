@@ -59,6 +59,22 @@ test("where a port of the sign-in is taken it moves to another, and what people 
   assert.equal(config.http.port, second.signIn?.botPort);
 });
 
+test("the web page is on localhost, and moves with the bot's port, as its pager does with its own", async (t) => {
+  const directory = directoryFor(t);
+  const first = await ensureConfig(directory, clusterIn(directory), { ...anyPorts, pagerPort: 0 });
+  for (const port of [first.signIn?.botPort, first.signIn?.pagerPort]) {
+    const other = createServer();
+    await new Promise<void>((resolve) => other.listen(port, "127.0.0.1", resolve));
+    t.after(() => other.close());
+  }
+
+  const { file, signIn } = await ensureConfig(directory, clusterIn(directory), anyPorts);
+  const { web } = loadConfigured(file).config;
+  assert.notEqual(signIn?.pagerPort, first.signIn?.pagerPort);
+  assert.equal(web?.baseUrl, `http://localhost:${signIn?.botPort}`);
+  assert.equal(web?.pager?.url, `http://127.0.0.1:${signIn?.pagerPort}/calls`);
+});
+
 test("a configuration of before there was a sign-in stays as it is, without one", async (t) => {
   const directory = directoryFor(t);
   const file = join(directory, "countersign.yaml");

@@ -38,7 +38,7 @@ export function createGreeting(app, onChange) {
   }
 
   function draw() {
-    const { greeting, users, channels, appConnected } = app.store.state;
+    const { greeting, links, users, channels, appConnected } = app.store.state;
     if (hidden || app.embedded || greeting.length === 0) return null;
     const card = (/** @type {Step} */ step, /** @type {number} */ index) => {
       const person = users.find((user) => [user.id, user.name, user.realName].includes(step.as));
@@ -90,8 +90,14 @@ export function createGreeting(app, onChange) {
       ),
       el("div", { class: "steps" }, cards(false)),
       ...(later.length === 0 ? [] : [el("h3", {}, "More to try"), el("div", { class: "steps" }, later)]),
+      ...(links.length === 0 ? [] : [el("h3", {}, "When Slack is down"), ...links.map(linkLine)]),
     );
   }
 
   return { draw, show: () => set(false), toggle: () => set(!hidden) };
+}
+
+/** @param {import("../page-protocol.ts").PageState["links"][number]} link */
+function linkLine({ label, href, why }) {
+  return el("p", {}, el("a", { href, target: "_blank", rel: "noreferrer" }, label), `: ${why}`);
 }

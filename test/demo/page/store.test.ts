@@ -30,6 +30,7 @@ const stateOf = (id: string, messages: readonly PageMessage[] = []): PageState =
   shortcuts: [],
   appConnected: true,
   greeting: [],
+  links: [],
   completions: [],
 });
 const view: ModalView = { type: "modal", title: { type: "plain_text", text: "V" }, blocks: [] };
