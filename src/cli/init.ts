@@ -40,6 +40,7 @@ import type { InitContext } from "./init/run.ts";
 import { addSignIn } from "./init/sign-in.ts";
 import { appLink, askChannels, askPeople, openWorkspace, prepareChannels, type Workspace } from "./init/slack.ts";
 import { firstCommand, formatCliCommand, type InitResult, rbacSteps, startSteps, upToDateText } from "./init/steps.ts";
+import { addWebPage } from "./init/web.ts";
 import { runbookFilesBeside } from "./runbook-directory.ts";
 import { configFile, readConfig } from "./settings.ts";
 
@@ -48,7 +49,7 @@ const answerFlags = [
   ...["policy", "engineers", "approvers", "approvals-channel", "audit-channel"],
   ...["jobs", "cluster-users", "clusters"],
   ...["context", "name", "environment", "with", "prometheus-url", "alertmanager-url", "loki-url"],
-  ...["cloud-identity", "bot-user", "destinations", "on-call", "time-zone", "url"],
+  ...["cloud-identity", "bot-user", "destinations", "on-call", "time-zone", "url", "pager", "pager-url"],
   ...["issuer", "client-id", "slack-client-id", "idp-engineers", "idp-approvers", "user-prefix"],
   ...["workloads", "logins", "schemas", "owner", "tls", "ca-file", "hidden-columns", "ddl-owner", "allow-as-owner"],
 ];
@@ -206,6 +207,7 @@ async function addToInstallation(run: InitRun): Promise<(() => void) | undefined
       { value: "cluster", label: "A cluster" },
       { value: "alerts", label: "Incidents from Alertmanager's alerts" },
       { value: "sign-in", label: "Company sign-in", hint: "people then act with their own rights" },
+      { value: "web", label: "The web page", hint: "requests and votes, also while Slack is down" },
       { value: "database", label: "A PostgreSQL database", hint: "what is slow, and approved SQL" },
       { value: "jobs", label: "Apply, delete and grant", hint: "you pick which" },
       { value: "access", label: "Temporary access", hint: "or further people's cluster users" },
@@ -224,6 +226,7 @@ async function addToInstallation(run: InitRun): Promise<(() => void) | undefined
   if (choice === "cluster") await addCluster(run, detectStartingPolicy(draft));
   else if (choice === "alerts") await addAlerts(questions, draft, workspace);
   else if (choice === "sign-in") await addSignIn(questions, draft, env);
+  else if (choice === "web") await addWebPage(questions, draft, env);
   else if (choice === "jobs") await addJobs(run);
   else if (choice === "access") await addJobs(run, "grant");
   else if (choice === "exec") await addJobs(run, "exec");

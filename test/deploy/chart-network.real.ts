@@ -243,6 +243,7 @@ async function publicPaths(config: object, values: object = {}): Promise<readonl
 test("the Ingress can lead to every route of the bot but health and metrics", async (t) => {
   const everything = {
     identity: {},
+    web: {},
     agents: {},
     "approval-service": {},
     "github-actions": [{}, { protects: { webhookSecretEnv: "SECRET" } }],
@@ -268,4 +269,14 @@ test("the Ingress has only the paths that are called from outside, or those that
   assert.deepEqual(await publicPaths(elsewhere), ["/alertmanager", "/login"]);
   const ingress = { enabled: true, hosts: [{ host: "bot.example", paths: [{ path: "/mcp", pathType: "Exact" }] }] };
   assert.deepEqual(await publicPaths(config, { ingress }), ["/mcp"]);
+});
+
+test("the web page has a Service without any value, and the bot may reach its pager but not its own address", async () => {
+  const web = { baseUrl: "https://ops.example.com:8443", pager: { url: "https://pager.example.com:7443/in" } };
+  const objects = await chart.objects(valuesOf({ web }));
+  assert.partialDeepStrictEqual(named(objects, "Service").spec, { ports: [{ name: "http", targetPort: "http" }] });
+  assert.ok(allows(named(objects, "NetworkPolicy"), "ingress", "ingress", "http"));
+
+  assert.deepEqual(await publicPaths({ web }), ["/web"]);
+  await assertEgress({ web }, {}, [[outside, 7443]], [[outside, 8443]]);
 });

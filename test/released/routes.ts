@@ -17,6 +17,7 @@ const webhookSecret = { variable: "WEBHOOK_SECRET", value: "the-secret-of-both-w
 /** A route that the configuration switches on needs its key here, or a release keeps it and the test finds it off. */
 const switchedOn: readonly (readonly [path: readonly (string | number)[], value: unknown])[] = [
   [["http", "admissionWebhook"], true],
+  [["web"], { baseUrl: "https://ops.example.test" }],
   [["incidents", "alerts"], { account: "runbooks", tokenEnv: webhookSecret.variable }],
   [["github-actions", 0, "app"], { id: 42, installation: 7, privateKeyEnv: "GITHUB_APP_KEY" }],
   [["github-actions", 0, "protects"], { environments: ["production"], webhookSecretEnv: webhookSecret.variable }],

@@ -71,6 +71,7 @@ export const slowFiles: readonly string[] = [
   "test/cli/init-clusters.test.ts",
   "test/cli/init-jobs.test.ts",
   "test/cli/init-steps.test.ts",
+  "test/cli/init-web.test.ts",
   "test/cli/init.test.ts",
   "test/cli/login.test.ts",
   "test/cli/mcp.test.ts",

@@ -176,6 +176,7 @@ export const rotatedVariables: readonly string[] = [
   "SLACK_CLIENT_SECRET",
   "OIDC_CLIENT_SECRET",
   "ALERT_WEBHOOK_TOKEN",
+  "PAGER_SECRET",
 ];
 
 /** The Kubernetes Secret that is made from countersign.env. */

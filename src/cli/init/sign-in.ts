@@ -2,25 +2,20 @@
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { botObjectName } from "../../core/kube/installation.ts";
 import { UsageError } from "../args.ts";
-import { checkEnvValue } from "../env-file.ts";
 import { shellWord } from "../output.ts";
-import { nonEmpty } from "../settings.ts";
 import { checkHttpsUrl, checkLine } from "./answers.ts";
+import { askSecret } from "./ask-secret.ts";
 import { commandPrefix } from "./cluster-setup.ts";
-import { addSecret, type Draft, installationOf } from "./draft.ts";
+import { type Draft, installationOf } from "./draft.ts";
+import { exposePath } from "./ingress.ts";
 import { requireSignedInApprovers } from "./policies.ts";
 import type { Questions } from "./questions.ts";
+import { webRedirectStep } from "./web.ts";
 
 export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.ProcessEnv): Promise<void> {
-  const { config, values } = draft;
+  const { config } = draft;
   if (at(config.json, "identity") !== undefined) throw new UsageError(`${config.file} has sign-in already.`);
   const askText = (flag: string, message: string, check = checkLine) => questions.text({ flag, message, check });
-  const askSecret = async (variable: string, message: string): Promise<void> => {
-    const value = nonEmpty(env[variable]) ?? (await questions.secret(variable, message));
-    const problem = checkEnvValue(value);
-    if (problem !== null) throw new UsageError(`${variable} ${problem}.`);
-    addSecret(draft, variable, value);
-  };
   const url = await askText("url", "Under which address do browsers reach the bot?", checkHttpsUrl);
   const baseUrl = url.replace(/\/+$/, "");
   questions.say(
@@ -28,12 +23,16 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
   );
   const issuer = await askText("issuer", "The provider's issuer URL", checkHttpsUrl);
   const clientId = await askText("client-id", "The client's id");
-  await askSecret("OIDC_CLIENT_SECRET", "The client's secret");
+  await askSecret({ questions, draft, env }, "OIDC_CLIENT_SECRET", "The client's secret");
   questions.say(
     `In the Slack app, under OAuth & Permissions, add the user token scopes openid and profile, and the redirect URL\n${baseUrl}/login/slack/callback`,
   );
   const slackClientId = await askText("slack-client-id", "The Slack app's Client ID (Basic Information)");
-  await askSecret("SLACK_CLIENT_SECRET", "The Slack app's Client Secret (Basic Information)");
+  await askSecret(
+    { questions, draft, env },
+    "SLACK_CLIENT_SECRET",
+    "The Slack app's Client Secret (Basic Information)",
+  );
   const provider = { title: new URL(issuer).hostname, issuer, clientId, groupsClaim: "groups", claims: ["email"] };
   config.set(["identity"], { baseUrl, provider, slack: { clientId: slackClientId } });
   config.unfold(["identity"]);
@@ -55,8 +54,9 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
     config.set(["clusters", index, "impersonation"], impersonation);
     config.unfold(["clusters", index]);
   }
-  if (values === null) draft.manualSteps.push(`Let a proxy with TLS pass ${baseUrl}/login on to the bot's port 8080.`);
-  else addIngress(draft, new URL(baseUrl).hostname);
+  exposePath(draft, baseUrl, "/login");
+  const webUrl = textAt(config.json, "web", "baseUrl");
+  if (webUrl !== "") draft.manualSteps.push(webRedirectStep(webUrl));
   const groups = idpGroups.map((group) => ` --group ${shellWord(prefix + group)}`).join("") || " --user NAME";
   const bindCommand = (cluster: Json): string =>
     `\n  ${commandPrefix("kubectl", draft, textAt(cluster, "name"))} create clusterrolebinding ${botObjectName(installationOf(draft))}-people --clusterrole view${groups}`;
@@ -81,16 +81,4 @@ async function addIdpGroups(questions: Questions, { config }: Draft): Promise<re
     added.push(idpGroup);
   }
   return [...new Set(added)];
-}
-
-function addIngress({ values, manualSteps }: Draft, host: string): void {
-  if (values === null || at(values.json, "ingress") !== undefined) return;
-  values.set(["ingress"], {
-    enabled: true,
-    className: "",
-    hosts: [{ host }],
-    tls: [{ hosts: [host], secretName: "countersign-tls" }],
-  });
-  values.unfold(["ingress"]);
-  manualSteps.push(`Set the class and the certificate of “ingress” in ${values.file}, and point ${host} at it.`);
 }

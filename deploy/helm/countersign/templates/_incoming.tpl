@@ -1,7 +1,7 @@
 {{- /* Finds who connects to the bot's HTTP port. */}}
 
 {{- define "countersign.hasService" -}}
-{{- if or .Values.http.enabled (.Values.ingress).enabled }}true{{ end }}
+{{- if or .Values.http.enabled (.Values.ingress).enabled (hasKey (fromYaml .Values.config) "web") }}true{{ end }}
 {{- end }}
 
 {{- /* JSON: the `namespaces` of the Alertmanagers that send alerts, and whether one of them `mayBeOutside` the cluster. */}}
@@ -30,6 +30,7 @@
 {{- $isNeeded := dict
   "/slack/events" (not (hasKey $variables "SLACK_APP_TOKEN"))
   "/login" (hasKey $config "identity")
+  "/web" (hasKey $config "web")
   "/mcp" (hasKey $config "agents")
   "/.well-known/oauth-protected-resource" (hasKey $config "agents")
   "/approvals" (hasKey $config "approval-service")
