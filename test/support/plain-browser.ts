@@ -12,7 +12,9 @@ export interface PlainBrowser {
   /** Where it ends: a page, or the first address that begins with `stopAt`, which is not called. */
   open(address: URL | string): Promise<PlainPage>;
   /** The button whose words begin so, on the page; throws with the words of all that are there. */
-  press(page: PlainPage, words: string): Promise<PlainPage>;
+  press(page: PlainPage, words: string, typed?: Readonly<Record<string, string>>): Promise<PlainPage>;
+  /** The same browser, with its cookies, for a journey that ends at this address. */
+  stoppingAt(address: string): PlainBrowser;
   /** Host → name → value. */
   readonly cookies: ReadonlyMap<string, ReadonlyMap<string, string>>;
 }
@@ -31,9 +33,12 @@ interface Sent {
   readonly origin?: string;
 }
 
-export function openPlainBrowser({ stopAt, ca }: BrowserOptions): PlainBrowser {
+export function openPlainBrowser(
+  options: BrowserOptions,
+  cookies = new Map<string, Map<string, string>>(),
+): PlainBrowser {
+  const { stopAt, ca } = options;
   const dispatcher = new Agent({ pipelining: 0, ...(ca === undefined ? {} : { connect: { ca } }) });
-  const cookies = new Map<string, Map<string, string>>();
 
   /** One jar for a host, whatever the port: RFC 6265, section 8.5. Paths are left aside. */
   const jar = (url: URL): Map<string, string> => {
@@ -73,8 +78,10 @@ export function openPlainBrowser({ stopAt, ca }: BrowserOptions): PlainBrowser {
   return {
     cookies,
     open: (address) => go(new URL(address), { method: "GET" }),
-    press: async (page, words) => {
+    stoppingAt: (address) => openPlainBrowser({ ...options, stopAt: [address] }, cookies),
+    press: async (page, words, typed = {}) => {
       const { action, method, fields } = formOf(page, words);
+      for (const [name, value] of Object.entries(typed)) fields.set(name, value);
       const { origin } = page.url;
       if (method === "POST") return await go(action, { method, body: fields.toString(), origin });
       action.search = fields.toString();

@@ -24,9 +24,13 @@ export interface SignedInDemo {
 
 const log: Log = { debug() {}, info() {}, warn() {}, error: (text, fields) => console.error(text, fields) };
 
-export async function startSignedInDemo(editConfig = (text: string): string => text): Promise<SignedInDemo> {
+export async function startSignedInDemo(
+  editConfig = (text: string): string => text,
+  { hasWebPage = false } = {},
+): Promise<SignedInDemo> {
   const directory = mkdtempSync(join(tmpdir(), "countersign-signed-in-"));
-  const addresses = { botPort: await freePort(), idpPort: await freePort() };
+  const ports = { botPort: await freePort(), idpPort: await freePort() };
+  const addresses = hasWebPage ? { ...ports, pagerPort: await freePort() } : ports;
   const file = join(directory, "countersign.yaml");
   writeFileSync(file, editConfig(mergeConfig(directory, addresses, null).text), { mode: 0o600 });
   await signInAll(readConfig(file).dataDirectory, addresses, log);

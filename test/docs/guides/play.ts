@@ -14,6 +14,7 @@ import type { Teardown } from "../../support/test-env.ts";
 import { configure, withSettings } from "./configure.ts";
 import { type Guide, type GuideStep, needsDatabase, pictureFile } from "./read.ts";
 import { Screen } from "./screen.ts";
+import { isWebStep, WebPlayer } from "./web-player.ts";
 
 /** The message is null for the form that the person has open. */
 export type Photograph = (name: string, person: string, message: Message | null) => Promise<void>;
@@ -26,7 +27,8 @@ const checkPictures: OpenPage = async () => async (name) => accessSync(pictureFi
 export async function playGuide(t: Teardown, guide: Guide, openPage = checkPictures): Promise<void> {
   const databases = needsDatabase(guide) ? [await startOrders(t)] : [];
   const settings = [JSON.stringify({ databases }), ...guide.settings];
-  const demo = await startSignedInDemo((text) => configure(text, { ...guide, settings }));
+  const hasWebPage = guide.additions.includes("web");
+  const demo = await startSignedInDemo((text) => configure(text, { ...guide, settings }), { hasWebPage });
   t.after(() => demo.stop());
   // Dev may read nothing, and a card shows only what all its readers may.
   await demo.slack.as("U0DEV0001").leave("#platform-approvals");
@@ -51,6 +53,7 @@ class Player {
   #speaker = "ana in #shop";
   #manifest = "";
   #quoted: Message | null = null;
+  #web: WebPlayer | null = null;
 
   constructor(demo: SignedInDemo, photograph: Photograph) {
     const { slack, objects } = demo;
@@ -74,6 +77,7 @@ class Player {
         this.#manifest = text;
         return;
       case "quote":
+        if (this.#web?.isOnPage) return this.#web.waitForQuote(text);
         this.#quoted = await this.screen.waitForQuote(text);
         return;
       case "command":
@@ -90,6 +94,12 @@ class Player {
   }
 
   async #say(line: string): Promise<void> {
+    if (isWebStep(line)) {
+      this.screen.startStep();
+      this.#web ??= new WebPlayer(this.#demo.directory);
+      return this.#web.play(line);
+    }
+
     const attachment = line.includes("@countersign apply") ? " < manifest.yaml" : "";
     const step = parseStep(this.screen.withRealIds(line) + attachment, (name) => ({
       name,

@@ -12,7 +12,7 @@ interface Shown {
 
 const ids = /\b(r|fz)-[0-9a-z]{4,7}\b/g;
 const refusal = /^⛔|Did you mean/;
-const timeoutMs = 60_000;
+export const timeoutMs = 60_000;
 
 /** Without formatting, and with all ids of a kind alike. */
 const plain = (text: string): string =>
@@ -22,7 +22,7 @@ const plain = (text: string): string =>
     .replaceAll(/\s+/g, " ");
 
 /** In a quote, “…” stands for any text. */
-function hasQuote(text: string, quote: string): boolean {
+export function hasQuote(text: string, quote: string): boolean {
   const parts = plain(quote).split("…");
   return new RegExp(parts.map((part) => part.trim().replaceAll(/\W/g, "\\$&")).join(".*")).test(plain(text));
 }

@@ -1,0 +1,80 @@
+// Plays the steps of a guide that happen without Slack: on the demo's pager, and on the bot's web page.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { addressesIn, originOf, webOriginOf } from "../../../demo/sign-in/addresses.ts";
+import { until } from "../../cluster/until.ts";
+import { openPlainBrowser, type PlainPage } from "../../support/plain-browser.ts";
+import { enterBySignIn, linkOn, type SignedInVisit, textOn } from "../../support/web-sign-in.ts";
+import { hasQuote, timeoutMs } from "./screen.ts";
+
+const onThePage = /^(?<person>\w+) on the page: (?<text>.+)$/s;
+const switches: Readonly<Record<string, string>> = {
+  "slack down": "Take Slack down",
+  "slack back": "Bring Slack back",
+};
+
+export const isWebStep = (line: string): boolean => onThePage.test(line) || Object.hasOwn(switches, line);
+
+export class WebPlayer {
+  readonly #webUrl: string;
+  readonly #pagerUrl: string;
+  readonly #pagerBrowser = openPlainBrowser({ stopAt: [] });
+  /** The request of the last step, as its player sees it. Null after a step on the pager. */
+  #reload: (() => Promise<PlainPage>) | null = null;
+
+  constructor(directory: string) {
+    const addresses = addressesIn(readFileSync(join(directory, "countersign.yaml"), "utf8"));
+    assert.ok(addresses?.pagerPort !== undefined, "the guide does not set the web page up");
+    this.#webUrl = `${webOriginOf(addresses.botPort)}/web`;
+    this.#pagerUrl = originOf(addresses.pagerPort);
+  }
+
+  get isOnPage(): boolean {
+    return this.#reload !== null;
+  }
+
+  async play(line: string): Promise<void> {
+    const label = switches[line];
+    if (label !== undefined) {
+      this.#reload = null;
+      await this.#pagerBrowser.press(await this.#openPager(), label);
+      return;
+    }
+
+    const { person = "", text = "" } = onThePage.exec(line)?.groups ?? {};
+    const isVote = text === "approve";
+    // An approver comes by the link of the newest call.
+    const address = isVote ? linkOn(await this.#openPager(), `${this.#webUrl}/requests/`).href : this.#webUrl;
+    const visit = await enterAs(person, address);
+    const answer = await (isVote ? visit.approve(address) : visit.request(text));
+    assert.equal(answer.status, 200, textOn(answer));
+
+    const request = linkOn(answer, "Open r-");
+    this.#reload = () => visit.browser.open(request);
+  }
+
+  /** Waits until the request's page or the pager shows it. */
+  async waitForQuote(quote: string): Promise<void> {
+    await until({ what: `the page shows “${quote}”`, withinMs: timeoutMs, everyMs: 300 }, async () => {
+      const texts = [await this.#reload?.(), await this.#openPager()].flatMap((page) => (page ? textOn(page) : []));
+      assert.ok(
+        texts.some((text) => hasQuote(text, quote)),
+        texts.join("\n"),
+      );
+      return true;
+    });
+  }
+
+  #openPager(): Promise<PlainPage> {
+    return this.#pagerBrowser.open(this.#pagerUrl);
+  }
+}
+
+function enterAs(person: string, address: string): Promise<SignedInVisit> {
+  const name = person.replace(/^./, (first) => first.toUpperCase());
+  return enterBySignIn(address, (browser, page) => {
+    const again = `Continue as ${name}`;
+    return browser.press(page, page.html.includes(again) ? again : `Sign in as ${name}`);
+  });
+}
