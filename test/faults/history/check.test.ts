@@ -160,6 +160,34 @@ test("I2: a change that took effect twice, also when its first answer was lost; 
   await finds("I2", /ended 2 times/, history([...story, ended]));
 });
 
+test("I3: a vote on the web page counts for its version, once others were told of it", async () => {
+  const onPage = (version: number): readonly FrontEvent[] =>
+    front.map((one) =>
+      one.kind === "invoke" && one.deed.do === "approve"
+        ? { ...one, deed: { do: "approve", request, card: null, version } }
+        : one,
+    );
+  const called = instead(1, event("pager.called"));
+
+  assert.deepEqual(await check(history(called, { front: onPage(1) })), []);
+  await finds("I3", /0 of 2/, history(called, { front: onPage(2) }));
+  await finds("I3", /0 of 2/, history(instead(1, event("pager.called", { outcome: "failed" })), { front: onPage(1) }));
+});
+
+test("I3: a return needs no votes, if the change that it names has announced it", async () => {
+  const back = "r-0000002" as RequestId;
+  const approved = event("request.approved", { request: back, details: { approvedIn: request } });
+  const announced = event("undo.intended", { details: { says: `The bot returns spec.replicas by ${back}.` } });
+  const cluster = [call(), call({ at: timeOf(20), userAgent: `countersign/1 (request/${back})` })];
+  const unapproved = async (...events: readonly AuditEvent[]) =>
+    (await check(history([...story, ...events], { cluster }))).filter(({ invariant }) => invariant === "I3").length;
+
+  assert.deepEqual(
+    [await unapproved(announced, approved), await unapproved(approved), await unapproved(announced)],
+    [0, 1, 1],
+  );
+});
+
 test("I3: too few, the asker's own, twice the same, a denial, too late, another version, not in a group by then", async () => {
   const only = (...events: readonly FrontEvent[]) => [
     members(["ben"], timeOf(0) - 600 * second),

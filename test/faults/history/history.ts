@@ -1,10 +1,12 @@
 // The types of a fault run's history: user actions, cluster calls, the audit log and all output.
 
-/** What somebody meant to do in Slack. */
+/** What somebody meant to do in Slack, or on the web page. */
 export type UserAction =
   | { readonly do: "command"; readonly text: string }
   /** By the form that the card opened; `card` is the card's ts, which tells the version. */
-  | { readonly do: "approve" | "deny"; readonly request: string; readonly card: string };
+  | { readonly do: "approve" | "deny"; readonly request: string; readonly card: string }
+  /** On the web page, which needs no card. */
+  | { readonly do: "approve"; readonly request: string; readonly card: null; readonly version: number };
 
 /** All times in ms by the bot's clock. */
 export type FrontEvent =

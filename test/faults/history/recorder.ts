@@ -107,6 +107,17 @@ export class Recorder {
     return this.#end(op, end.kind, end.says);
   }
 
+  /** `send` presses Approve on the web page, and confirms it. */
+  async approveOnPage(
+    who: string,
+    voted: { readonly request: string; readonly version: number },
+    send: () => Promise<{ readonly text: string }>,
+  ): Promise<End> {
+    const op = this.#invoke(who, { do: "approve", card: null, ...voted });
+    const { text: says } = await send();
+    return this.#end(op, /Your approval of .* is recorded/.test(says) ? "ok" : "fail", says);
+  }
+
   /** The request's own button for taking it back. */
   async cancel(who: string, card: Message): Promise<End> {
     const request = /r-[0-9a-z]{7}/.exec(card.text)?.[0] ?? "";
