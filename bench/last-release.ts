@@ -1,5 +1,6 @@
-// Measures the CPU of a change and of the start against the last release, so that neither grows unnoticed.
+// Measures the CPU of a change and of the start, and idle memory, against the last release, so that none grows unnoticed.
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { programOf } from "../test/released/program.ts";
 import { releaseIn } from "../test/released/releases.ts";
 import { lastRelease } from "./baselines.ts";
@@ -9,7 +10,7 @@ import { builtProgram } from "./compile.ts";
 import { alternatingRounds, shapeOf } from "./end-to-end.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { withoutSlackRates } from "./shipped.ts";
-import { type Start, startOf } from "./start-up.ts";
+import { idleMs, type Start, startOf } from "./start-up.ts";
 import { median, medianRatio } from "./statistics.ts";
 import { inTemporaryDirectory, withTeardown } from "./temporary.ts";
 
@@ -23,10 +24,10 @@ export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
   return withTeardown(async (t) => {
     const programs = { ours: await builtProgram(), theirs: await programOf(t, releaseIn(lastRelease)) };
 
-    const start = await cpuOfStarts(programs, quick ? 3 : 10);
+    const start = await costOfStarts(programs, quick ? 3 : 10);
     const change = await cpuOfChanges(programs, quick);
 
-    return [...figuresOf("start", start), ...figuresOf("change", change)];
+    return [...figuresOf("start", start.cpuMs), ...memoryFigures(start.idleMb), ...figuresOf("change", change)];
   });
 }
 
@@ -39,29 +40,43 @@ function figuresOf(subject: string, { ours, theirs }: Both<readonly number[]>): 
   ];
 }
 
-function cpuOfStarts(programs: Both<string>, rounds: number): Promise<Both<number[]>> {
+function memoryFigures({ ours, theirs }: Both<readonly number[]>): readonly Figure[] {
+  const name = "last-release.idle-memory";
+  return [
+    { name: `${name}.countersign`, value: median(ours), unit: "MB" },
+    { name: `${name}.of-release`, value: median(theirs), unit: "MB" },
+    { name: `${name}.against`, value: medianRatio(ours, theirs), unit: "ratio", bound: atMost(1.05), decides: true },
+  ];
+}
+
+type StartCost<T> = Readonly<Record<"cpuMs" | "idleMb", T>>;
+
+function costOfStarts(programs: Both<string>, rounds: number): Promise<StartCost<Both<number[]>>> {
   return withTeardown(async (t) => {
-    const startOurs = await startOf(t, programs.ours);
-    const startTheirs = await startOf(t, programs.theirs);
+    const starts = { ours: await startOf(t, programs.ours), theirs: await startOf(t, programs.theirs) };
 
     // The first start reads everything from the disk, makes the store, and fills the compile cache.
-    await cpuOfStart(startOurs);
-    await cpuOfStart(startTheirs);
+    await costOfStart(starts.ours);
+    await costOfStart(starts.theirs);
 
-    const cpuMs: Both<number[]> = { ours: [], theirs: [] };
-    for (let round = 0; round < rounds; round += 1) {
-      cpuMs.ours.push(await cpuOfStart(startOurs));
-      cpuMs.theirs.push(await cpuOfStart(startTheirs));
-    }
-    return cpuMs;
+    const costs: StartCost<Both<number[]>> = { cpuMs: { ours: [], theirs: [] }, idleMb: { ours: [], theirs: [] } };
+    for (let round = 0; round < rounds; round += 1)
+      for (const side of ["ours", "theirs"] as const) {
+        const { cpuMs, idleMb } = await costOfStart(starts[side]);
+        costs.cpuMs[side].push(cpuMs);
+        costs.idleMb[side].push(idleMb);
+      }
+    return costs;
   });
 }
 
-async function cpuOfStart(start: Start): Promise<number> {
+async function costOfStart(start: Start): Promise<StartCost<number>> {
   const started = await start();
   const { cpuMicros } = await started.usage();
+  await sleep(idleMs);
+  const { rssBytes } = await started.usage();
   await started.stop();
-  return cpuMicros / 1_000;
+  return { cpuMs: cpuMicros / 1_000, idleMb: rssBytes / 1_000_000 };
 }
 
 function cpuOfChanges(programs: Both<string>, quick: boolean): Promise<Both<number[]>> {

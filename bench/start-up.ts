@@ -17,7 +17,7 @@ import type { WorldFacts } from "./support/world.ts";
 import { withTeardown } from "./temporary.ts";
 import { startWorld } from "./worlds.ts";
 
-const idleMs = 4_000;
+export const idleMs = 4_000;
 
 export type Start = () => Promise<Started>;
 type Starts = Readonly<Record<"bolt" | "countersign" | "uncached" | "released" | "baseline" | "npm", Start>>;

@@ -85,6 +85,7 @@ const optionalParts = {
   NATS: ["src/integrations/nats/session.ts"],
   MCP: ["src/features/agents/mcp/protocol.ts", "src/app/agent-tokens.ts"],
   "sign-in": ["src/integrations/oidc"],
+  "the web page": ["src/app/web/pages", "src/app/web/sessions", "src/dispatch/web", "src/integrations/webauthn"],
   tracing: ["src/app/tracing/spans.ts"],
 };
 

@@ -65,7 +65,8 @@ async function createWorkloads({ cwd, run }): Promise<void> {
   const layers = [busyboxLayer(), layerOf({ "/www/index.html": "fragile" })];
   await pushImage("checkout:fragile", layers, { Cmd: ["sh", "-c", script], User: "1000" });
 
-  const state = "          volumeMounts: [{ name: state, mountPath: /state }]\n      volumes: [{ name: state, emptyDir: {} }]\n";
+  const state =
+    "          volumeMounts: [{ name: state, mountPath: /state }]\n      volumes: [{ name: state, emptyDir: {} }]\n";
   const manifests = ["pay", "bill"].map((name) => checkoutManifest("v1").replaceAll(": checkout", `: ${name}`) + state);
   writeFileSync(join(cwd, "more.yaml"), manifests.join("---\n"));
   await run("kubectl create -f more.yaml; kubectl -n shop rollout status deployment --timeout=2m");
