@@ -39,6 +39,8 @@ export interface WebSession {
   readonly userId: string;
   /** The session ends when the account stands for another human. */
   readonly human: HumanId;
+  /** When its link was made, or null. Without it, `unlink` would end a session only until the next `login`. */
+  readonly linkedAt: number | null;
   /** The passkey that opened it, whose removal ends it. Null after a sign-in. */
   readonly key: string | null;
 }

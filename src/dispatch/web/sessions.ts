@@ -28,11 +28,14 @@ interface Entry {
 }
 
 const sessionIdOf = (cookie: string): string => `session:${hashOf(cookie)}`;
+const linkedAtOf = ({ link }: Person): number | null => link?.linkedAt ?? null;
 
 /** Returns the new cookie. */
 export async function openSession(deps: WebDeps, { person, key, nonce, expiresAt }: Entry): Promise<string | Refusal> {
   const cookie = newSecret(deps.random);
-  const session = { userId: person.account.userId, human: person.human, key: key?.id ?? null } satisfies WebSession;
+  const { account, human } = person;
+  const linkedAt = linkedAtOf(person);
+  const session = { userId: account.userId, human, linkedAt, key: key?.id ?? null } satisfies WebSession;
   const details: Json = key === null ? { way: "sign-in" } : { way: "passkey", fingerprint: fingerprintOf(key) };
 
   const isFirst = await deps.store.transact(async (tx) => {
@@ -60,7 +63,7 @@ export async function findVisitor(deps: WebDeps, cookie: string | null): Promise
 
   const person = await deps.people.person(session.userId);
   if (isRefusal(person)) return person;
-  if (person.human !== session.human) return null;
+  if (person.human !== session.human || linkedAtOf(person) !== session.linkedAt) return null;
   return { person, sessionId, csrfToken: hashOf(`csrf ${cookie}`) };
 }
 

@@ -128,6 +128,10 @@ test("the company's sign-in opens the web page for a linked person, and renews t
   await stage.typeInSlack(ana, "logout", /no longer linked/);
   assert.equal(await isInside(browser), false);
 
+  stage.clock.jump(1_000);
+  await stage.link(ana, "ana");
+  assert.equal(await isInside(browser), false, "a new link of the same account revives no session");
+
   await stage.testEnv.stopBot();
   const records = await stage.testEnv.records();
   const groups = records.filter(({ code }) => code === "identity.refreshed").map(({ details }) => details.groups);

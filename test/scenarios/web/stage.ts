@@ -43,12 +43,17 @@ export async function startStage(t: TestContext, { hasSignIn, change = (text) =>
     company.signsIn = { subject, name: email, groups, claims: { email }, authenticatedAt: clock.now() };
   }
 
+  const answered = new Set<string>();
+
   async function typeInSlack(user: string, command: string, wanted: RegExp): Promise<string> {
     const answer = testEnv.slack.waitForMessage(
-      ({ ephemeralTo, blocks }) => ephemeralTo === user && wanted.test(JSON.stringify(blocks)),
+      ({ ts, ephemeralTo, blocks }) => ephemeralTo === user && !answered.has(ts) && wanted.test(JSON.stringify(blocks)),
     );
     await testEnv.slack.as(user).command("#general", "/ops", command);
-    return wanted.exec(JSON.stringify((await answer).blocks))?.[0] ?? "";
+
+    const { ts, blocks } = await answer;
+    answered.add(ts);
+    return wanted.exec(JSON.stringify(blocks))?.[0] ?? "";
   }
 
   return {
