@@ -4,11 +4,13 @@ import { code, message } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Origin, Reply } from "../../core/ports/surface.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { requestEvent } from "../audit-events.ts";
 import { checkFirstDelivery } from "../dedupe.ts";
 import type { Deps } from "../deps.ts";
+import { belongsTo, privateRefusal } from "../privacy/messages.ts";
+import { Visibility } from "../privacy/visibility.ts";
 import { transition } from "./transition.ts";
 
 interface ButtonPress {
@@ -19,10 +21,12 @@ interface ButtonPress {
 }
 
 /** A refused press is written to the audit log too. */
-export async function handleLookingButton(deps: Deps, { person, origin, id, kind }: ButtonPress): Promise<Reply> {
+export async function handleLookingButton(deps: Deps, press: ButtonPress): Promise<Reply> {
+  const { person, origin, id, kind } = press;
   const { userId } = person.account;
   const also = (tx: Tx) => checkFirstDelivery(tx, origin.deliveryKey, deps.clock);
-  const done = await transition(deps, id, { kind, by: person }, { byUserId: userId, also });
+  const hidden = await checkNotHidden(deps, press);
+  const done = hidden ?? (await transition(deps, id, { kind, by: person }, { byUserId: userId, also }));
   if (isRefusal(done)) {
     const request = await deps.store.requests.get(id);
     const details = { refusal: done.code, says: done.message };
@@ -42,4 +46,12 @@ export async function handleLookingButton(deps: Deps, { person, origin, id, kind
     message: message(`${first}${id}.`, [{ kind: "text", icon: "info", text: [first, code(id), text] }]),
     audience: "asker",
   };
+}
+
+/** Slack shows these buttons only on a card, but a browser can send them for any request. */
+async function checkNotHidden(deps: Deps, { person, origin, id }: ButtonPress): Promise<Refusal | null> {
+  if (origin.web === undefined) return null;
+
+  const [hidden] = await new Visibility(deps, { person, channelId: origin.channelId }).hidden([id]);
+  return hidden === undefined ? null : privateRefusal(belongsTo(...hidden));
 }

@@ -206,6 +206,11 @@ test("people request and vote on the web page", async (t) => {
       for (const { text } of [page, await anas.browser.open("/web"), await anas.type("audit")])
         assert.doesNotMatch(text, /heron|to 8\b/);
       assert.ok(isConfirmation(await anas.type(`cancel ${id}`)));
+
+      const form = { csrf: anas.csrf, action: "start-looking", value: `${id}:1` };
+      const looking = await anas.confirm(await anas.browser.ask("/web/press", { form }));
+      assert.match(looking.text, /private/);
+      assert.doesNotMatch(looking.text, /payments-leads/);
     },
   );
 
