@@ -88,8 +88,10 @@ export async function openDispatch(
   const freezesNow = freezesInStore(record.store, clock);
   const { onCall, accessTargets, systems } = settings.liveSystems;
   const currentPolicy = (): Policy => inForce().policy;
-  const withRights = (people: People): People =>
-    base.wrapDirectory(peopleWithOnCall(withDelegations(people, { store: record.store, clock }), onCall, clock));
+  const withRights = (people: People): People => {
+    const delegated = withDelegations(people, { store: record.store, clock });
+    return withPasskeyOwners(base.wrapDirectory(peopleWithOnCall(delegated, onCall, clock)), record.store, config.web);
+  };
   const manifests = openManifests(manifestLimits(config));
   closing.add(() => manifests.close());
   const renderer = lazyRenderer(systems, clock);
@@ -111,7 +113,7 @@ export async function openDispatch(
       language,
       features,
       clusters: withExpiredGroupsHint({ config }, operations.tracedClusters(clusters)),
-      people: withPasskeyOwners(withRights(identity.people), record.store, config.web),
+      people: withRights(identity.people),
       onCall,
       identity: identity.identity,
       channels: workspace.channels,

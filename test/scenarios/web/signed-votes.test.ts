@@ -7,8 +7,10 @@ import { test } from "node:test";
 import { runCli } from "../../cli/capture.ts";
 import { openBrowser } from "../../support/browser.ts";
 import { approve, idOf, requestChange, sendCommand, waitForCardText } from "../../support/chat.ts";
+import { JumpClock } from "../../support/jump-clock.ts";
 import { enrolPasskey } from "../../support/passkeys.ts";
 import { noRateLimit } from "../../support/runbooks.ts";
+import { advanceTime } from "../../support/scenario-steps.ts";
 import { ana, ben, chloe, finn, startTestEnv } from "../../support/test-env.ts";
 import { webUrl, withWebPage } from "../../support/web.ts";
 import { visit } from "./visit.ts";
@@ -17,9 +19,14 @@ const twoApprovals = "        count: 2\n        from: [payments-leads, platform]
 
 test("a policy demands passkeys", async (t) => {
   const testEnv = await startTestEnv(t, { config: withWebPage });
-  const bot = await testEnv.startBot({ pace: noRateLimit });
+  const clock = new JumpClock();
+  const bot = await testEnv.startBot({ clock, pace: noRateLimit });
   const browser = () => openBrowser({ baseUrl: webUrl, port: bot.port ?? 0, providers: [] });
   const { key: bensKey } = await enrolPasskey(testEnv, browser(), ben);
+
+  const timed = await requestChange(testEnv, ana, "scale shop/checkout 7 for 30m");
+  for (const approver of [ben, chloe]) await approve(testEnv, approver, timed);
+  await testEnv.idle();
 
   const text = readFileSync(testEnv.configFile, "utf8");
   writeFileSync(testEnv.configFile, text.replace(twoApprovals, `${twoApprovals}\n        passkey: true`));
@@ -54,6 +61,12 @@ test("a policy demands passkeys", async (t) => {
     await (await visit(browser(), bensKey)).approve(id);
     await (await visit(browser(), chloesKey)).approve(id);
     assert.match(await waitForCardText(testEnv, card, /is done and verified/), /signed with a passkey/);
+  });
+
+  await t.test("a return that needs votes under the new policy is requested from those who have a key", async () => {
+    await advanceTime({ testEnv, clock }, 31 * 60_000);
+    const { text } = await testEnv.slack.waitForMessage(({ text }) => /NOT returned yet|^Return of/.test(text));
+    assert.match(text, /^Return of /);
   });
 
   await t.test("the exported log verifies with its signatures, and `policy why` names the demand", async () => {
