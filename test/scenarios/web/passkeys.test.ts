@@ -33,6 +33,7 @@ test("a passkey without a sign-in", async (t) => {
     for (const shown of [messageText(card), form]) {
       assert.ok(shown.includes(fingerprint) && shown.includes(ana), shown);
       assert.match(shown, /read you the fingerprint .* not in Slack/);
+      assert.doesNotMatch(shown, /hidden|\*\*\*|redacted/);
     }
   });
 
