@@ -30,7 +30,9 @@ export function readCardValue(value: string): CardValue | null {
 export async function isOwnCard({ store }: Deps, request: Request, card: CardOrigin): Promise<boolean> {
   if (request.card.channelId === card.channelId && request.card.ts !== null && request.card.ts === card.ts) return true;
   // The position of a card that is posted after its request has ended is only in the outbox.
-  if (request.directTo === undefined && !isOver(request)) return false;
+  // So is the channel of a card from the web page, which is addressed to its requester.
+  const isAddressedToRequester = request.card.channelId === request.requester.userId;
+  if (request.directTo === undefined && !isOver(request) && !isAddressedToRequester) return false;
   const key = await store.outbox.keyOf(card.channelId, card.ts);
   return (
     key === cardKey(request) || (request.directTo ?? []).some((userId) => key === directKey(cardKey(request), userId))

@@ -130,6 +130,13 @@ test("people request and vote on the web page", async (t) => {
     await testEnv.idle();
     assert.match((await anas.open(requestOn(halted))).text, /is done.*the bot loops/);
 
+    const id = await anas.request("restart checkout");
+    await testEnv.idle();
+    const card = testEnv.slack.directMessages(ana).find(({ text }) => text.includes(id)) ?? assert.fail(id);
+    await testEnv.press(ana, card, "cancel-request");
+    await testEnv.idle();
+    assert.match((await anas.open(id)).text, /cancelled/, "the card in the direct message has working buttons");
+
     const lifting = await anas.type("unhalt because it is over");
     assert.match(lifting.text, /Run without approvals: /);
     await anas.confirm(lifting);
