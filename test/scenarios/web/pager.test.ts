@@ -75,6 +75,7 @@ test("while Slack is down the pager calls for requests, and afterwards each has 
   [anas, bens] = await withFastTime(clock, start());
 
   await until(shows(approved, /approvers were called by the pager/));
+  await until(shows(approved, /Slack is down\. Messages, cards and incident channels wait/));
   for (const id of [approved, earlier]) await bens.approve(id);
   for (const id of [approved, earlier]) await until(shows(id, /is done/));
   assert.deepEqual(callsFor(earlier), []);

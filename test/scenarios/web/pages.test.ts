@@ -137,10 +137,15 @@ test("people request and vote on the web page", async (t) => {
     await testEnv.idle();
     assert.match((await anas.open(id)).text, /cancelled/, "the card in the direct message has working buttons");
 
-    const lifting = await anas.type("unhalt because it is over");
+    const home = await anas.browser.open("/web");
+    for (const { text } of [home, await anas.type("status checkout")]) assert.match(text, /Approved ones wait until/);
+    assert.doesNotMatch(home.text, /Stop all changes/);
+
+    const lifting = await anas.press(home, "Unhalt", { "value:reason": "it is over" });
     assert.match(lifting.text, /Run without approvals: /);
     await anas.confirm(lifting);
     await testEnv.idle();
+    assert.doesNotMatch((await anas.browser.open("/web")).html, /class="notice"|Unhalt/);
   });
 
   await t.test(

@@ -28,7 +28,7 @@ export async function showReply(visit: Visit, action: WebAction, reply: Reply): 
     }
     case "form": {
       const content = await showForm(visit, reply.form, action.kind === "command" ? action.document : null);
-      return layout(visit.visitor, { title: reply.form.title, content });
+      return layout(visit, { title: reply.form.title, content });
     }
     case "refusal": {
       const { refusal } = reply;
@@ -72,5 +72,5 @@ async function answerPage(visit: Visit, { message, request, typed, status = 200 
     commandBox(visit.visitor.csrfToken, typed),
   ];
   // A browser keeps titles in its history, so they hold nothing of the answer.
-  return layout(visit.visitor, { title: "Answer", content, status });
+  return layout(visit, { title: "Answer", content, status });
 }

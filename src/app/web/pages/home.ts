@@ -1,4 +1,4 @@
-// The first page: the box for commands, what Slack's App Home shows, `halt` and the audit search.
+// The first page: the box for commands, what Slack's App Home shows, `halt` or `unhalt`, and the audit search.
 
 import type { WebResponse } from "../../../core/http/route.ts";
 import { refusalMessage } from "../../../core/messages/refusal-message.ts";
@@ -8,6 +8,7 @@ import { postPaths, type Visit } from "./context.ts";
 import { commandBox } from "./html/command-box.ts";
 import { postForm, submitButton, textField } from "./html/controls.ts";
 import { layout } from "./html/layout.ts";
+import { isHalted } from "./notices.ts";
 import { showMessage } from "./show-message.ts";
 
 export async function homePage(visit: Visit): Promise<WebResponse> {
@@ -19,21 +20,31 @@ export async function homePage(visit: Visit): Promise<WebResponse> {
     commandBox(csrf),
     "<hr>",
     await showMessage(visit, isRefusal(home) ? refusalMessage(home) : home),
-    haltForm(csrf),
+    (await isHalted(visit)) ? unhaltForm(csrf) : haltForm(csrf),
     auditForm(csrf),
     "<hr>",
     postForm({ path: paths.leave, csrf, content: [submitButton("Sign out")] }),
   ];
-  return layout(visitor, { title: "Home", content });
+  return layout(visit, { title: "Home", content });
 }
 
 function haltForm(csrf: string): string {
+  const hint = "No change starts until “unhalt”, which may need approvals.";
   const content = [
     "<h2>Stop all changes</h2>",
-    textField({ name: "value:reason", label: "Reason", hint: "No request starts until “unhalt”.", isRequired: true }),
+    textField({ name: "value:reason", label: "Reason", hint, isRequired: true }),
     submitButton("Halt", "danger"),
   ];
   return postForm({ path: postPaths.form, csrf, hidden: { verb: "halt", text: "halt" }, content });
+}
+
+function unhaltForm(csrf: string): string {
+  const content = [
+    "<h2>Allow changes again</h2>",
+    textField({ name: "value:reason", label: "Reason", hint: "This may need approvals.", isRequired: true }),
+    submitButton("Unhalt"),
+  ];
+  return postForm({ path: postPaths.form, csrf, hidden: { verb: "unhalt", text: "unhalt" }, content });
 }
 
 function auditForm(csrf: string): string {

@@ -91,5 +91,5 @@ async function handOver(visit: Visit, id: RequestId, delivery: Delivery): Promis
     `If you lose it, or somebody else sees it, send: <code>revoke ${id}</code></p>`,
     `<pre>${escapeHtml(handed.kubeconfig)}</pre>`,
   ];
-  return layout(visitor, { title: "Your kubeconfig", content });
+  return layout(visit, { title: "Your kubeconfig", content });
 }

@@ -38,7 +38,7 @@ export async function requestPage(visit: Visit, { id: typedId = "", query }: Web
 
   // As on a card in Slack, a person may vote without the right to send `request`.
   if (votes.body === null) return showRefusal(visit, whyNot, { status: 403 });
-  return layout(visitor, { title: id, content: [`<h1>${id}</h1>`, await showVotes(visit, votes)] });
+  return layout(visit, { title: id, content: [`<h1>${id}</h1>`, await showVotes(visit, votes)] });
 }
 
 interface Shown {
@@ -58,13 +58,13 @@ async function statePage(visit: Visit, { request, votes, state, isStill }: Shown
 
   if (isAsked && !isRefusal(votes.approve)) {
     const content = [`<h1>${title}</h1>`, await showVotes(visit, votes), folded("How it stands", state)];
-    return layout(visitor, { title, content });
+    return layout(visit, { title, content });
   }
 
   const content = [state, await ownButtons(visit, request)];
   if (isStill || isOver(request)) {
     if (isVoter) content.push("<hr>", await showVotes(visit, votes));
-    return layout(visitor, { title, content });
+    return layout(visit, { title, content });
   }
 
   if (isAsked) content.push(await showVote(visit, votes.approve));
@@ -72,7 +72,7 @@ async function statePage(visit: Visit, { request, votes, state, isStill }: Shown
   content.push(
     `<p><small>This page refreshes itself.</small> <a href="${requestPath(title)}?${stillParam}">${stop}</a></p>`,
   );
-  return layout(visitor, { title, content, refreshSeconds: request.state === "pending" ? 10 : 3 });
+  return layout(visit, { title, content, refreshSeconds: request.state === "pending" ? 10 : 3 });
 }
 
 /** They would only lead to this page. */

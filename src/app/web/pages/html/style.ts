@@ -29,6 +29,7 @@ input,textarea,select{display:block;width:100%;margin-top:.2em;padding:.55em;fon
 progress{width:100%}
 .buttons{display:flex;flex-wrap:wrap;gap:.5em;margin:.6em 0}
 button,.button{display:inline-block;min-height:44px;padding:.6em 1em;font:inherit;font-weight:600;color:inherit;background:var(--box);border:1px solid var(--line);border-radius:.4em;text-decoration:none;cursor:pointer}
+.notice{padding:.6em .8em;font-weight:600;background:var(--box);border-left:4px solid #c77700}
 .primary{color:#fff;background:#0b5d3b}
 .danger{color:#fff;background:#a4262c}
 `;
