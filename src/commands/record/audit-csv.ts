@@ -49,11 +49,11 @@ export function renderCsv({ text, count, cutAt, kept, period }: CsvFacts, contex
     cutAt === null
       ? []
       : [`The file is cut at ${requests}, and covers ${formatShortfall(cutAt, period)}. For older ones, add --until.`];
-  const isPrivate = context.isShared !== true;
+  const isSentDirectly = context.isShared !== true && context.webProof === undefined;
   const summary =
     count === 0
       ? "No request matches, so there is no file."
-      : `${requests} in audit.csv${isPrivate ? ", which follows in your direct messages" : ""}.`;
+      : `${requests} in audit.csv${isSentDirectly ? ", which follows in your direct messages" : ""}.`;
   const note =
     "It has one row for each request, with times in UTC. Refused commands and other entries without a request are not in it. " +
     "It is not signed: for proof, the bot's admin runs ";

@@ -18,11 +18,14 @@ export interface ReceiptFacts {
   /** Others read it, and some of them may vote. */
   readonly isShared: boolean;
   readonly cardHold: CardHold | null;
+  /** On the web page, nothing follows the receipt. */
+  readonly isOnWeb?: boolean;
 }
 
-export function receiptMessage({ request, missing, halted, isShared, cardHold }: ReceiptFacts): Message {
+export function receiptMessage({ request, missing, halted, isShared, cardHold, isOnWeb }: ReceiptFacts): Message {
   const hold: readonly Part[] = halted === null ? [] : [{ kind: "text", icon: "stop", text: sentence(halted) }];
-  if (request.requirement === null) return withoutApprovals(request, hold);
+  const whereResult = isOnWeb === true ? "Its page shows the result." : "You get the result here.";
+  if (request.requirement === null) return withoutApprovals(request, hold, whereResult);
   const { id, plan, called, card, state } = request;
   const needed = missing === "" ? "approvals" : missing;
   // The requester may not mean it, and may never open the card.
@@ -72,7 +75,7 @@ function formatQuorum({ requirement }: Request, askedCount: number): string | nu
   return quorums[need.count - 1] ?? null;
 }
 
-function withoutApprovals({ id, plan, createdAt }: Request, hold: readonly Part[]): Message {
+function withoutApprovals({ id, plan, createdAt }: Request, hold: readonly Part[], whereResult: string): Message {
   const idPart: Part = { kind: "small", text: [code(id)] };
   if (hold.length > 0)
     return message(`${id} is on hold: ${plan.title}`, [
@@ -82,6 +85,6 @@ function withoutApprovals({ id, plan, createdAt }: Request, hold: readonly Part[
     ]);
   const start: Text =
     plan.notBefore !== undefined && plan.notBefore > createdAt ? ["at ", time(plan.notBefore)] : ["now"];
-  const text = [`${plan.title}. It needs no approvals and starts `, ...start, ". You get the result here."];
+  const text = [`${plan.title}. It needs no approvals and starts `, ...start, `. ${whereResult}`];
   return message(`${id} starts: ${plan.title}`, [{ kind: "text", icon: "run", text }, idPart]);
 }

@@ -45,6 +45,7 @@ async function replyWithReceipt(deps: Deps, command: ResolvedCommand, request: R
     halted: runsDuringHalt(request) ? null : await currentHaltText(deps),
     isShared: isPublic(command) && command.person.agent === undefined,
     cardHold: await findCardHold(deps, request),
+    isOnWeb: command.input.origin.web !== undefined,
   });
 
   if (isPublic(command))

@@ -206,7 +206,8 @@ export async function vote(deps: Deps, voter: Person, input: VoteInput, proof?: 
   }
   // Tell the voter if their denial does not end the request.
   const closesForm = choice === "approve" || voted.state === "denied";
-  return { kind: "message", message: voteRecordedMessage(voted, choice), audience: "asker", closesForm };
+  const shownOn = origin.web === undefined ? "card" : "page";
+  return { kind: "message", message: voteRecordedMessage(voted, choice, shownOn), audience: "asker", closesForm };
 }
 
 async function stepUpDemands({ people, clock }: Deps, request: Request, voter: Person): Promise<StepUp | null> {
@@ -279,8 +280,11 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
   return lacksProof ? (unproven ?? withPageLink(deps, request, voted)) : voted;
 }
 
-export function voteRecordedMessage(request: Request, choice: "approve" | "deny"): Message {
-  const text = formatVoteOutcome(request, choice);
+/** Where the voter can follow the request. */
+type ShownOn = "card" | "page";
+
+export function voteRecordedMessage(request: Request, choice: "approve" | "deny", shownOn: ShownOn = "card"): Message {
+  const text = formatVoteOutcome(request, choice, shownOn);
   return message(`Your ${choice === "approve" ? "approval" : "denial"} of ${request.id} is recorded.`, [
     {
       kind: "text",
@@ -290,13 +294,13 @@ export function voteRecordedMessage(request: Request, choice: "approve" | "deny"
   ]);
 }
 
-function formatVoteOutcome(request: Request, choice: "approve" | "deny"): string {
+function formatVoteOutcome(request: Request, choice: "approve" | "deny", shownOn: ShownOn): string {
   if (request.state === "pending") return `Still needed: ${request.says}.`;
   if (request.state === "approved" && choice === "deny")
     return "The request goes on all the same: it has enough approvals.";
   if (request.state === "approved" && (request.plan.notBefore ?? 0) > (request.quorumAt ?? 0))
-    return "It has all approvals and starts at its planned time. Its card shows the progress.";
-  if (request.state === "approved") return "It has all approvals. Its card shows the progress.";
+    return `It has all approvals and starts at its planned time. Its ${shownOn} shows the progress.`;
+  if (request.state === "approved") return `It has all approvals. Its ${shownOn} shows the progress.`;
   return sentence(request.says);
 }
 

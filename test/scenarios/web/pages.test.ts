@@ -114,6 +114,7 @@ test("people request and vote on the web page", async (t) => {
       assert.doesNotMatch((await anas.open(id)).html, /http-equiv="refresh"/);
       const search = await anas.press(await anas.browser.open("/web"), "Search", { text: id });
       assert.match(search.text, /approved it.*on the web page with a passkey/);
+      assert.match((await anas.type("audit --csv")).text, /in audit\.csv\./);
     },
   );
 
@@ -127,6 +128,7 @@ test("people request and vote on the web page", async (t) => {
 
   await t.test("Guarantee (emergencies): a cookie halts, and does not lift the halt", async () => {
     const halted = await anas.press(await anas.browser.open("/web"), "Halt", { "value:reason": "the bot loops" });
+    assert.match(halted.text, /Its page shows the result/);
     await testEnv.idle();
     assert.match((await anas.open(requestOn(halted))).text, /is done.*the bot loops/);
 
@@ -185,7 +187,7 @@ test("people request and vote on the web page", async (t) => {
   await t.test("Guarantee (output): output reaches only its owner, and a script keeps its line ends", async () => {
     testEnv.cluster.execs.play = () => ({ stdout: "for her eyes\n" });
     const id = await posted(await anas.request("exec checkout -- sh", "echo one\r\necho two\r\n"));
-    await bens.approve(id);
+    assert.match((await bens.approve(id)).text, /It has all approvals\. Its page shows the progress/);
     await done(id);
     assert.match(String(testEnv.cluster.execs.runs.at(-1)?.stdin), /^echo one\necho two/);
 
