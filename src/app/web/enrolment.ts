@@ -12,7 +12,7 @@ import type { WebDeps } from "../../dispatch/web/deps.ts";
 import { usableKeysOf } from "../../dispatch/web/passkey.ts";
 import { isFromOwnPage } from "./cookie.ts";
 import { page } from "./page.ts";
-import { refusalPage } from "./sessions/site.ts";
+import { paths, refusalPage } from "./sessions/site.ts";
 
 const createPath = `${enrolmentPath}/create`;
 
@@ -88,7 +88,9 @@ async function fingerprintPage(handling: CommandDeps, web: WebDeps, sent: URLSea
       `Its fingerprint is \`${key.fingerprint}\``,
       `Keep this page open. Read the fingerprint to the approvers of ${key.request}, in person or in a call.`,
       `If the card in Slack shows another one, type \`/ops cancel ${key.request}\` and tell your security team.`,
+      "Once it is approved, you can enter the web page with it.",
     ],
+    action: { kind: "link", href: paths.home, label: "To the web page" },
   });
 }
 

@@ -38,7 +38,11 @@ form.addEventListener("submit", async (event) => {
     );
     form.submit();
   } catch (error) {
-    form.querySelector("output").textContent = "The browser gave no passkey (" + error.name + "). Nothing was sent. Try again.";
+    const next =
+      call === "create"
+        ? "Try again."
+        : "Try again on the device that has yours. If you have none, send the bot “passkey add” in Slack.";
+    form.querySelector("output").textContent = "The browser gave no passkey (" + error.name + "). Nothing was sent. " + next;
   }
 });
 `;

@@ -49,7 +49,7 @@ export function enrolmentPurpose(deps: SignInDeps): Purpose<EnrolmentPurpose> {
       const { url } = await deps.store.transact((tx) => storeLink(deps, tx, { person, origin, reason }));
       return {
         title: "You are signed in",
-        lines: [`Your passkey is made at ${origin}. Don't share the link to it.`],
+        lines: [`Next, make your passkey at ${origin}. Don't share the link to it.`],
         action: { kind: "link", href: url, label: "Continue" },
       };
     },

@@ -3,6 +3,7 @@
 import { anyProof, checkProof } from "../check-proof.ts";
 import type { CommandDeps } from "../handling.ts";
 import { findCause } from "../lookups/find-cause.ts";
+import { shortReason } from "../render/reason.ts";
 import { createRequest } from "../request/create.ts";
 import type { Creation } from "../request/new-request.ts";
 import type { Permitted } from "./decide.ts";
@@ -16,7 +17,9 @@ export function createTypedRequest(
   const { command, invoked, plan, commandContext, digestKey } = planned;
   const { question, decision, authors } = permitted;
   const { origin, proposal } = command.input;
-  const title = `${decision.kind === "allow" ? "Run without approvals" : "Ask for approvals"}: ${plan.title}`;
+  const { reason } = command.parsed;
+  const what = `${decision.kind === "allow" ? "Run without approvals" : "Ask for approvals"}: ${plan.title}`;
+  const title = reason === null ? what : `${what}. Reason: “${shortReason(reason)}”`;
 
   return createRequest(commandDeps.deps, {
     invoked,
@@ -24,7 +27,7 @@ export function createTypedRequest(
     question,
     decision,
     commandContext,
-    reason: command.parsed.reason,
+    reason,
     authors,
     askedIn: { channelId: origin.channelId, ts: origin.threadTs },
     digestKey,

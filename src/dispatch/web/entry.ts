@@ -13,6 +13,9 @@ import { isAnswerTo, providerAddress, verifySignIn } from "./sign-in.ts";
 /** Long enough for a sign-in with a second factor on a phone. */
 export const proofTimeoutMs = 10 * minuteMs;
 
+/** The provider's answer to an earlier confirmation can't be told from that to an entry. */
+const overHint = "Start again. If you were confirming something, look on the first page whether it happened already.";
+
 /** The browser holds it in an encrypted cookie. */
 export interface Entry {
   readonly secret: string;
@@ -30,7 +33,7 @@ export function readEntry({ store, clock }: WebDeps, cookie: string | null): Ent
   const text = cookie === null ? null : store.cookies.decrypt(cookie);
   const entry = text === null ? null : (tryJson(text) as unknown as Entry);
   if (entry !== null && clock.now() < entry.expiresAt) return entry;
-  return refuse("sign-in-over", "This sign-in began over ten minutes ago, or in another browser.", "Start again.");
+  return refuse("sign-in-over", "This sign-in began over ten minutes ago, or in another browser.", overHint);
 }
 
 export function entryStatement({ secret }: Entry): SignedStatement {
@@ -52,7 +55,7 @@ export function signInToEnter(deps: WebDeps, { secret }: Entry): Promise<URL | R
 /** Returns the session's cookie. */
 export async function enterBySignIn(deps: WebDeps, entry: Entry, callback: URL): Promise<string | Refusal> {
   if (!isAnswerTo(entry.secret, callback))
-    return refuse("sign-in-over", "This sign-in is over, or began in another browser or window.", "Start again.");
+    return refuse("sign-in-over", "This sign-in is over, or began in another browser or window.", overHint);
 
   const signedIn = await verifySignIn(deps, { secret: entry.secret, demands: {} }, callback);
   if (isRefusal(signedIn)) return signedIn;

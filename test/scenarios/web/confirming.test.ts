@@ -81,6 +81,7 @@ test("forged, repeated and altered votes on the web page", async (t) => {
     const signature = signed(form.challenge);
     const answers = await Promise.all([1, 2].map(() => send(bens.browser, form, signature)));
     assert.deepEqual(answers.map(({ status }) => status).toSorted(), [200, 403]);
+    for (const { text } of answers) assert.doesNotMatch(text, /Not done/);
   });
 
   await testEnv.stopBot();

@@ -93,7 +93,7 @@ test("people request and vote on the web page", async (t) => {
     "Guarantee (approvals): an approval counts only with its proof, and once with one in Slack",
     async () => {
       const asked = await anas.type("rollback checkout because a < b & c > d");
-      assert.match(asked.text, /Ask for approvals: Roll back .*checkout/);
+      assert.match(asked.text, /Ask for approvals: Roll back .*checkout.*Reason: “a < b & c > d”/);
       const id = await posted(requestOn(await anas.confirm(asked)));
       assert.match((await anas.open(id)).html, /http-equiv="refresh"/);
       assert.match((await bens.browser.open("/web")).html, new RegExp(`href="/web/requests/${id}">Review and approve`));

@@ -56,7 +56,9 @@ const statuses: Partial<Record<RefusalCode, number>> = {
 
 export function refusalPage({ code, message, hint }: Refusal): WebResponse {
   const action = { kind: "link", href: paths.home, label: "To the first page" } as const;
-  return page(statuses[code] ?? 403, { title: "Not done", lines: [message, hint], action });
+  // Reloading the answer to a confirmed action ends here too, and that action was done.
+  const title = code === "sign-in-over" ? "This page has expired" : "Not done";
+  return page(statuses[code] ?? 403, { title, lines: [message, hint], action });
 }
 
 /** Without `keys`, the browser offers all that it has for this address. */
