@@ -199,7 +199,7 @@ export function requesterText(requester: PersonRef): Text {
     : [person(requester.userId), formatAgentSuffix(requester)];
 }
 
-/** Follows a person who acted while Slack gave no answer about them. */
+/** Ends the line about a person who acted while Slack gave no answer about them. */
 export function answerAgeText({ slackAnswerAgeMs }: Pick<Vote, "slackAnswerAgeMs">): Text {
   if (slackAnswerAgeMs === undefined) return [];
   return [` (Slack did not answer; its last answer about them was ${formatSecondsToHours(slackAnswerAgeMs)} old)`];
@@ -276,8 +276,8 @@ function votePart(vote: Vote): Piece {
     text: [
       person(vote.voter.userId),
       vote.choice === "approve" ? ` approved${signInNote}${signedNote}` : ` denied${signedNote}`,
-      ...answerAgeText(vote),
       reason,
+      ...answerAgeText(vote),
     ],
   };
 }

@@ -46,7 +46,10 @@ export function whyParts(request: Request, { incident, finding }: ShownContext):
   return lines.filter((text) => text.length > 0).map((text) => ({ kind: "text", text }));
 }
 
-/** Example: "@ana for @ben: “it crashes”". The reason comes last, so that nothing in it can pass for the bot's text. */
+/**
+ * Example: "@ana for @ben: “it crashes”". The reason follows all that the bot vouches for, so that nothing in it can pass
+ * for that. Only the warning about Slack's last answer comes later.
+ */
 function whoText(request: Request): Text {
   const { requester, reason, beneficiary, authors, tickets = [], version, incident, context } = request;
   // An automatic undo has its own line that says why it runs. Its reason is that of the original change.
@@ -58,7 +61,6 @@ function whoText(request: Request): Text {
   return [
     ...(reason === null && isExplained && incident === undefined ? ["Requested by "] : []),
     ...requesterText(requester),
-    ...answerAgeText(request),
     ...(beneficiary === undefined || beneficiary.userId === requester.userId
       ? []
       : [" for ", person(beneficiary.userId)]),
@@ -72,6 +74,7 @@ function whoText(request: Request): Text {
     ...(version > 1 ? [` · version ${version}, since the plan changed`] : []),
     ...(times > 1 ? [` · proposed ${times} times`] : []),
     reason === null ? noReason : `${requester.agent ? ". The agent wrote" : ""}: “${shortReason(reason)}”`,
+    ...answerAgeText(request),
   ];
 }
 
