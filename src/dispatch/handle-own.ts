@@ -32,6 +32,8 @@ export async function runImmediate(commandDeps: CommandDeps, command: ResolvedCo
     const pressed = refuse("forged-vote", "A button can't give anybody access.", retypePart(typed));
     return recordedRefusal(commandDeps, parsed, sender, pressed);
   }
+  if (action.refusalOnWeb !== undefined && input.origin.web !== undefined)
+    return recordedRefusal(commandDeps, parsed, sender, action.refusalOnWeb);
   const form = await openOwnForm(command);
   if (isRefusal(form))
     return (await command.otherReading?.(form.code)) ?? recordedRefusal(commandDeps, parsed, sender, form);

@@ -6,17 +6,23 @@ import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalRest } from "../../core/verbs/params.ts";
 import { parseReason } from "../../core/verbs/reason.ts";
 
+const onlyInSlack = refuse(
+  "passkey-refused",
+  "A passkey is added only by typing in Slack.",
+  "Type there: `/ops passkey add`",
+);
+
 export const passkeyAdd = defineOwn({
   name: "passkey add",
   stops: false,
   typedOnly: true,
+  refusalOnWeb: onlyInSlack,
   summary: "Add a passkey for the web page",
   examples: ["passkey add", "passkey add because I have a new phone"],
   params: { reason: optionalRest({ usage: "REASON", summary: "why" }) },
   needs: ["passkeys"],
   run: async ({ passkeys }, args, { person, isTypedInSlack }) => {
-    if (isTypedInSlack !== true)
-      return refuse("passkey-refused", "A passkey is added only by typing in Slack.", "Type there: `/ops passkey add`");
+    if (isTypedInSlack !== true) return onlyInSlack;
 
     const offer = await passkeys.begin(person, parseReason(args.reason));
     if (isRefusal(offer)) return offer;

@@ -158,6 +158,8 @@ export interface OwnAction<P extends Params, N extends PortName> extends ActionB
    * value.
    */
   readonly typedOnly?: true;
+  /** The answer on the web page, if the verb does not work there. It comes before a proof is asked for. */
+  readonly refusalOnWeb?: Refusal;
   /** Whether, on the web page of a bot with a sign-in, a passkey is not enough for this person. */
   readonly needsSignIn?: (person: Person) => boolean;
   /** The form that asks for the `document` parameter if the command came without one. */
@@ -215,6 +217,7 @@ export interface AnyAction extends VerbTraits {
   readonly edits?: FieldPath;
   readonly present?: PresentValues;
   readonly typedOnly?: true;
+  readonly refusalOnWeb?: Refusal;
   readonly needsSignIn?: (person: Person) => boolean;
   readonly asksAboutVerb?: true;
   readonly documentForm?: Omit<OwnForm, "text">;

@@ -82,6 +82,7 @@ test("people request and vote on the web page", async (t) => {
     assert.match((await anas.type("/ops status checkout")).text, /checkout/);
     assert.match((await anas.type("scale checkout 7 --dry-run")).text, /Dry run/i);
     assert.match((await anas.type("restart search")).text, /Not in search/);
+    assert.match((await anas.type("passkey add")).text, /added only by typing in Slack/);
 
     const unreasoned = await anas.type("rollback checkout");
     assert.match(unreasoned.text, /reason/);

@@ -18,7 +18,10 @@ interface Layout {
 
 const headers = { ...pageHeaders, "content-security-policy": contentPolicy(style) };
 
-export async function layout(visit: Visit, { title, content, status = 200, refreshSeconds }: Layout): Promise<WebResponse> {
+export async function layout(
+  visit: Visit,
+  { title, content, status = 200, refreshSeconds }: Layout,
+): Promise<WebResponse> {
   const { person } = visit.visitor;
   const notices = (await currentNotices(visit)).map((text) => `<p class="notice">${safeHtml(text)}</p>`);
 
