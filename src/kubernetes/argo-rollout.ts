@@ -123,7 +123,7 @@ export function formatRolloutState({ revision, weight, weightOf, step, steps, is
 /** Text from the cluster must not pass for a command. Errors of metric providers quote addresses, which can hold keys. */
 function plainLine(text: string): string {
   const line = text
-    .replace(/https?:\/\/[^\s"]+/g, "(address)")
+    .replace(/https?:\/\/(?:\[redacted: [\w ]+\]|[^\s"])+/g, "(address)")
     .replace(/[\s`]+/g, " ")
     .trim();
   return line.length > 300 ? `${line.slice(0, 300)}…` : line;

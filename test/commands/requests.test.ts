@@ -118,7 +118,7 @@ test("a request is told in full: what is needed, its votes, and every object of 
   assert.match(
     plainTextOf(
       requestVerb.answer(
-        { found: pending, approvalStatus, reviews: [], verdict: null, now: 0 },
+        { found: pending, approvalStatus, cardHold: null, reviews: [], verdict: null, now: 0 },
         { id: requestId },
         commandContext,
       ),
