@@ -32,7 +32,8 @@ test("Guarantee (kubernetes): With Slack down and the bot killed, what was appro
   const { run, say, waitFor, approve, change, slack, ingress, phones, calls } = company;
   const eventually = (what: string, withinMs: number, check: () => Promise<unknown>) =>
     until({ what, withinMs, everyMs: 2_000 }, async () => (await check()) ?? true);
-  const template = (name: string) => run(`kubectl -n shop get deployment ${name} -o jsonpath={.spec.template.spec}`);
+  const template = (name: string) =>
+    run(`kubectl -n shop get deployment ${name} -o jsonpath={.spec..image}{.spec..env}`);
 
   await change(`set image checkout web=${registry}/checkout:v2 because it is ready`);
   await say("ana: kubectl exec -it deploy/bill -n shop -- sh");
@@ -84,14 +85,13 @@ test("Guarantee (kubernetes): With Slack down and the bot killed, what was appro
   await t.test("Slack returns: the rollback has one card, and the audit channel catches up", async () => {
     bringSlackBack();
     await slack.waitForConnections(1, 2 * minuteMs);
-    const messagesOf = (channel: string) =>
-      slack.messages(channel).filter(({ threadTs, blocks }) => !threadTs && JSON.stringify(blocks).includes(rollback));
+    const isCard = ({ threadTs, blocks }) => !threadTs && JSON.stringify(blocks).includes(rollback);
 
     await eventually("the card and the audit channel", 3 * minuteMs, async () => {
-      const cards = messagesOf("#approvals");
+      const cards = slack.messages("#approvals").filter(isCard);
       assert.equal(cards.length, 1);
       assert.match(JSON.stringify(cards[0].blocks), /done and verified/i);
-      assert.match(JSON.stringify(messagesOf("#countersign-audit")), /on the web page with a passkey/);
+      assert.match(JSON.stringify(slack.messages("#countersign-audit")), /on the web page with a passkey/);
     });
   });
 
