@@ -19,6 +19,7 @@ import { depsOn, insert, nextId, sharedStore } from "../on-store.ts";
 const store = await sharedStore();
 const deps = depsOn(store, {
   clock: { now: () => start, wait: async () => undefined },
+  config: { web: null },
   incidentChannels: { members: async () => ["asker"] },
 } as unknown as Partial<Deps>);
 
