@@ -43,7 +43,7 @@ export function adminNotifier(
 
     const put = (key: string, message: Message) =>
       tx.outbox.put({ key, living: false, to: { channelId, thread: null }, message, request: null, lane: "story" });
-    const endKey = `outage-end:${observer.now} ${ended.map(({ title }) => title).join(",")}`;
+    const endKey = `component-back:${observer.now} ${ended.map(({ title }) => title).join(",")}`;
     if (begun.length > 0) await put(notice, outageMessage(begun));
     if (ended.length > 0) await put(endKey, outageEndMessage(ended));
     return outages;

@@ -45,7 +45,8 @@ const repeatAfterMs = minuteMs;
 /** A replica that has been silent for this long is gone. */
 const silentMs = 2.5 * minuteMs;
 
-const noticePrefix = "outage:";
+/** No other row's key may begin so, or that row would be withdrawn too. */
+const noticePrefix = "component-down:";
 
 /** The components that an outbox row announces as down. Empty for any other row. */
 export function namesInNotice(key: string): readonly string[] {
