@@ -81,11 +81,12 @@ test("Guarantee (databases): An undo is a new request, decided as the write that
 
 test("the card says why there will be no undo", async () => {
   await sql(shop.adminUrl, `GRANT TRUNCATE ON log TO ${shop.users.write}`);
+  await sql(shop.adminUrl, `GRANT CREATE ON SCHEMA public TO ${shop.users.write}`);
   for (const [words, why] of [
     ["--max-rows 1 -- DELETE FROM log WHERE n = 1", /not possible. public.log has no key/],
     ["--max-rows 1 --no-undo -- DELETE FROM orders WHERE id = 2", /not possible. The requester chose --no-undo/],
     ["--max-rows 1 -- TRUNCATE log", /not possible. The bot can't take back TRUNCATE/],
-    ["--max-rows 1 -- DO $$ BEGIN END $$", /not possible. The bot saves no rows of DDL/],
+    ["--max-rows 1 -- CREATE TABLE copy (n int); DELETE FROM orders WHERE id = 2", /not possible. The bot saves no rows of DDL/],
   ] as const)
     assert.match(messageText(await requestChange(testEnv, ana, `sql shop ${words}`)), why);
 });
