@@ -6,6 +6,7 @@ import { isShellAlone } from "../../../core/verbs/script.ts";
 import { commandText, keyValuesParam } from "../../../dispatch/resolve/command-text.ts";
 import { isBuiltInKind } from "../../../dispatch/resolve/kind-names.ts";
 import type { Parsed } from "../../../dispatch/resolve/parsed.ts";
+import { readTarget } from "../../../dispatch/resolve/target.ts";
 import { maxSuggestionLength } from "../fix-value.ts";
 import { isConsole } from "./consoles.ts";
 import { refuseTerminal, withoutKubectl } from "./kubectl-exec.ts";
@@ -25,6 +26,8 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
   if (/^[\w-]+\s+[\w.-]+=/.test(tail)) return asTyped;
   const meant = parseLine({ ...line, head, tail });
   if (isRefusal(meant) && meant.code === "contains-credential") return meant;
+  // Whatever is suggested with such a target would be refused as well.
+  if (hasInvalidTarget(start)) return asTyped;
   const format = (parsed: Parsed): string => commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
   const name = findPossibleName(start, tail);
   const { namedBy = "name" } = line.action.runsText ?? {};
@@ -43,6 +46,9 @@ export function withDashesHint(line: VerbatimLine, parseLine: LineParser): Parse
     `The bot's own flags and the reason go before the dashes.${named}`,
   ]);
 }
+
+const hasInvalidTarget = ({ typed: { target } }: Parsed): boolean =>
+  target !== undefined && isRefusal(readTarget(target, isBuiltInKind));
 
 /** `exec -it cart` has no command, so it can only mean a shell. */
 const isOnlyTerminal = ({ head, action }: VerbatimLine, { typed }: Parsed): boolean =>
