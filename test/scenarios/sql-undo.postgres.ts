@@ -86,7 +86,10 @@ test("the card says why there will be no undo", async () => {
     ["--max-rows 1 -- DELETE FROM log WHERE n = 1", /not possible. public.log has no key/],
     ["--max-rows 1 --no-undo -- DELETE FROM orders WHERE id = 2", /not possible. The requester chose --no-undo/],
     ["--max-rows 1 -- TRUNCATE log", /not possible. The bot can't take back TRUNCATE/],
-    ["--max-rows 1 -- CREATE TABLE copy (n int); DELETE FROM orders WHERE id = 2", /not possible. The bot saves no rows of DDL/],
+    [
+      "--max-rows 1 -- CREATE TABLE copy (n int); DELETE FROM orders WHERE id = 2",
+      /not possible. The bot saves no rows of DDL/,
+    ],
   ] as const)
     assert.match(messageText(await requestChange(testEnv, ana, `sql shop ${words}`)), why);
 });
