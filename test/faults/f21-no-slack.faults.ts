@@ -125,6 +125,8 @@ async function startStage(t: TestContext, backend: Backend): Promise<Stage> {
     bot.kill();
     await bot.gone();
     recorder.bot("down");
+    // A Slack that hangs never notices that the sockets of the killed bot have ended.
+    testEnv.slack.closeSockets();
     leap(backend.leasesMs);
     await bot.start(0);
     recorder.bot("serving");
