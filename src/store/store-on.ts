@@ -41,6 +41,7 @@ import { runOperations, runReads, scheduleOperations, scheduleReads } from "./ru
 import { savedRowOperations, savedRowReads } from "./saved-rows.ts";
 import { forgetSeen, markSeen } from "./seen.ts";
 import { readSettingIn, settingReader, writeSetting } from "./settings.ts";
+import { shellOperations, shellReads } from "./shells.ts";
 import { eraseExpiredSecrets, insertSignIn, removeSignIns, replaceSignIn, signInReads } from "./sign-ins.ts";
 import { cookieCipher, webSessionOperations, webSessionReads } from "./web-sessions.ts";
 
@@ -131,6 +132,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     grantTokens: grantTokenReads(database),
     outputs: outputReads(database, sealer.key),
     savedRows: savedRowReads(database, sealer.key),
+    shells: shellReads(backend),
     reviews: reviewReads(database),
     checks: { get: (id) => readCheckMemory(database, id) },
     quality: { get: (id) => readQualityHistory(database, id) },
@@ -224,6 +226,7 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
     grantTokens: grantTokenOperations(transaction, context),
     outputs: outputOperations(transaction, context),
     savedRows: savedRowOperations(transaction, context),
+    shells: shellOperations(transaction),
     checks: { put: (memory) => putCheckMemory(transaction, memory) },
     quality: {
       get: (id) => readQualityHistory(transaction.database, id),

@@ -32,6 +32,10 @@ export interface Tables {
   /** `encrypted` is AES-256-GCM, in hexadecimal. */
   readonly outputs: { request: string; encrypted: string };
   readonly saved_rows: { request: string; encrypted: string; undone_by: string | null };
+  readonly shells: { id: string; state: string; holder: string; grant_id: string; created_at: number; body: string };
+  readonly recordings: { id: string; state: string; chunks: number; stored_bytes: number; written_at: number };
+  /** `encrypted` is AES-256-GCM. */
+  readonly recording_chunks: { shell: string; position: number; encrypted: Uint8Array };
   readonly locks: { key: string; owner: string };
   readonly settings: { name: string; value: string };
   readonly reviews: ReviewRow;

@@ -5,7 +5,8 @@ import type { Schema, TableShape } from "./schema.ts";
 
 /**
  * Leases belong to a process. A sign-in link and a grant's token work once, and may have been used since. Output and
- * saved rows must not outlive their time in a backup. A browser may have signed out since, and a person may have left.
+ * saved rows must not outlive their time in a backup, nor must shells and their recordings. A browser may have signed
+ * out since, and a person may have left.
  */
 const transientTables: readonly string[] = [
   "leases",
@@ -13,6 +14,9 @@ const transientTables: readonly string[] = [
   "grant_tokens",
   "outputs",
   "saved_rows",
+  "shells",
+  "recordings",
+  "recording_chunks",
   "web_sessions",
   "slack_answers",
 ];

@@ -28,6 +28,7 @@ import { workloads } from "./0024-workloads.ts";
 import { savedRows } from "./0025-saved-rows.ts";
 import { webPage } from "./0026-web-page.ts";
 import { incidentKeys } from "./0027-incident-keys.ts";
+import { shells } from "./0028-shells.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -57,4 +58,5 @@ export const migrations: readonly Migration[] = [
   savedRows,
   webPage,
   incidentKeys,
+  shells,
 ];

@@ -15,6 +15,7 @@ export const postgres: DialectParts = {
 export function toPostgresDdl(sql: string): string {
   return sql
     .replace(/\bTEXT\b/g, 'TEXT COLLATE "C"')
+    .replace(/\bBLOB\b/g, "BYTEA")
     .replace(/\bINTEGER NOT NULL PRIMARY KEY\b/g, "BIGINT NOT NULL PRIMARY KEY");
 }
 

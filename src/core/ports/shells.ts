@@ -1,0 +1,52 @@
+// The store's ports for shells and their recordings. A backup holds neither.
+
+import type { RequestId } from "../ids.ts";
+import type { Recording, RecordingChunk, RecordingState } from "../records/recording.ts";
+import type { Shell, ShellState } from "../records/shell.ts";
+
+export interface ShellFilter {
+  readonly states: readonly ShellState[];
+  /** The holder's Slack user id. */
+  readonly holder?: string;
+  readonly grant?: RequestId;
+  readonly limit: number;
+}
+
+export interface ShellReads {
+  get(id: string): Promise<Shell | null>;
+  /** The newest first. */
+  list(filter: ShellFilter): Promise<readonly Shell[]>;
+}
+
+export interface ShellWrites extends ShellReads {
+  /** Replaces the row with the same id. Read it in the same transaction first, since any replica may end a shell. */
+  put(shell: Shell): Promise<void>;
+  remove(id: string): Promise<void>;
+}
+
+export interface RecordingFilter {
+  readonly state: RecordingState;
+  readonly writtenBefore?: number;
+  readonly limit: number;
+}
+
+export interface RecordingReads {
+  get(id: string): Promise<Recording | null>;
+  /** The oldest first. */
+  list(filter: RecordingFilter): Promise<readonly Recording[]>;
+  /** What all recordings take in the database. */
+  storedBytes(): Promise<number>;
+  /** null if the chunk is missing, or was changed, moved or encrypted with another key. */
+  chunk(shell: string, position: number): Promise<Buffer | null>;
+}
+
+export interface RecordingWrites extends Pick<RecordingReads, "get"> {
+  /**
+   * Encrypts and stores the chunk. Position 0 begins the recording. Returns false and stores nothing unless the
+   * recording is open and this is its next position.
+   */
+  append(chunk: RecordingChunk): Promise<boolean>;
+  setState(id: string, state: "closed" | "erased"): Promise<void>;
+  /** Deletes up to `limit` of the last chunks, and with the first one the recording. Returns whether any are left. */
+  deleteChunks(id: string, limit: number): Promise<boolean>;
+}
