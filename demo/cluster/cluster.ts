@@ -81,7 +81,7 @@ export interface SampleCluster {
   /** The resourceVersion of the last change. */
   readonly revision: number;
   /** The commands in pods: which were started, and how to play them. */
-  readonly execs: Pick<PodExecs, "runs" | "play" | "openStreams">;
+  readonly execs: Pick<PodExecs, "runs" | "shells" | "play" | "openStreams">;
   /** Adds a line to the log of a container's current run. */
   writeLog(pod: { readonly namespace: string; readonly name: string; readonly container: string }, text: string): void;
   /** As it stands, to start others from. */

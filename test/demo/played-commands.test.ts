@@ -31,10 +31,3 @@ test("what the sample cluster can't play gets no invented result", () => {
   for (const played of [play("nslookup", "db"), play("ls", "/srv"), play("sh", "-c", "ls /tmp | wc -l")])
     assert.deepEqual([played.stdout, /only plays/.test(`${played.stderr}`), played.end], [undefined, true, 2]);
 });
-
-test("a terminal says that the demo can't play it", () => {
-  const run = { namespace: "shop", pod: "cart-0", container: {}, command: ["bash"], stdin: undefined };
-  const { stdout, end } = playCommand({ ...run, hasTerminal: true });
-  assert.match(`${stdout}`, /can't play a terminal. A real cluster would run it/);
-  assert.equal(end, 2);
-});

@@ -7,7 +7,15 @@ import { WebSocketServer } from "ws";
 const CHANNELS = ["stdin", "stdout", "stderr", "error"] as const;
 export type Channel = (typeof CHANNELS)[number];
 
+/** What the client of a terminal sends, as it comes. */
+export interface TerminalInput {
+  onKeys(bytes: Buffer): void;
+  onResize(size: { readonly Width: number; readonly Height: number }): void;
+}
+
 export interface ExecConnection {
+  /** Only over WebSocket. What came earlier is not delivered, so call it at once. */
+  readonly listen?: (terminal: TerminalInput) => void;
   /** Resolves when the client closes standard input or the connection. */
   readonly input: Promise<string>;
   send(channel: Channel, data: Buffer): Promise<unknown>;
@@ -29,12 +37,18 @@ export const acceptWebSocket: Accept = (request, socket, onOpen) =>
   webSockets.handleUpgrade(request, socket, Buffer.alloc(0), (stream) => {
     const { chunks, input, endInput } = collectInput(socket);
     stream.on("error", () => stream.terminate());
+    let onKeys = (bytes: Buffer): unknown => chunks.push(bytes);
+    let onResize: TerminalInput["onResize"] | undefined;
     stream.on("message", (message: Buffer) => {
-      if (message[0] === 0) chunks.push(message.subarray(1));
+      if (message[0] === 0) onKeys(message.subarray(1));
+      if (message[0] === 4) onResize?.(readSize(message.subarray(1)));
       // Only v5 can close a channel.
       if (message[0] === 255 && message[1] === 0 && stream.protocol === V5) endInput();
     });
     onOpen({
+      listen(terminal) {
+        ({ onKeys, onResize } = terminal);
+      },
       input,
       send: (channel, data) =>
         new Promise((resolve) => stream.send(Buffer.concat([Buffer.of(CHANNELS.indexOf(channel)), data]), resolve)),
@@ -42,6 +56,11 @@ export const acceptWebSocket: Accept = (request, socket, onOpen) =>
       terminate: () => stream.terminate(),
     });
   });
+
+function readSize(bytes: Buffer): { readonly Width: number; readonly Height: number } {
+  const read = (key: string): number => Number(new RegExp(`"${key}": ?(\\d+)`).exec(bytes.toString())?.[1] ?? 0);
+  return { Width: read("Width"), Height: read("Height") };
+}
 
 /** The first words of SPDY's control frames. */
 const [SYN_STREAM, SYN_REPLY, RST_STREAM, PING] = [0x8003_0001, 0x8003_0002, 0x8003_0003, 0x8003_0006];

@@ -3,6 +3,7 @@ import type { Duplex } from "node:stream";
 import type { Answer, Backend, Call } from "../call.ts";
 import { asObjects, asString, at, type JsonObject } from "../json.ts";
 import { type PlayCommand, type Played, type PodRun, playCommand } from "../pods/commands.ts";
+import { inTerminal, isShell, PlayedShell } from "../pods/shell.ts";
 import { isYes } from "../request.ts";
 import { badRequest, forbidden } from "../status.ts";
 import { acceptSpdy, acceptWebSocket, type Channel, type ExecConnection } from "./exec-connections.ts";
@@ -12,6 +13,8 @@ const CHUNK_BYTES = 32 * 1024;
 export class PodExecs {
   /** Every command that was started, in order. */
   readonly runs: PodRun[] = [];
+  /** Every interactive shell that was started, in order. */
+  readonly shells: PlayedShell[] = [];
   /** Set by a test to play commands its own way. */
   play: PlayCommand | undefined;
   readonly #open = new Set<Duplex>();
@@ -56,15 +59,30 @@ export class PodExecs {
     return this.play?.(run) ?? playCommand({ ...run, hasService: this.#hasService });
   }
 
+  #playInTerminal(run: PodRun, stream: ExecConnection): Played | Promise<Played> {
+    const own = this.play?.(run);
+    if (own !== undefined) return own;
+    if (!isShell(run.command) || stream.listen === undefined) return inTerminal(this.#play(run));
+
+    const shell = new PlayedShell({
+      print: (bytes) => send(stream, "stdout", bytes),
+      play: (command) => this.#play({ ...run, command }),
+    });
+    this.shells.push(shell);
+    stream.listen({ onKeys: (bytes) => shell.type(bytes), onResize: (size) => shell.resize(size.Width, size.Height) });
+    return Promise.race([shell.exited, stream.input.then(() => "cut" as const)]).then((end) => ({ end }));
+  }
+
   closeAll(): void {
     for (const socket of this.#open) socket.destroy();
   }
 
   async #serve(stream: ExecConnection, started: PodRun, { query }: Call): Promise<void> {
     const index = this.runs.push(started) - 1;
-    const run = await withInput(started, stream, query);
+    const run = isYes(query.get("tty")) ? { ...started, hasTerminal: true } : await withInput(started, stream, query);
     this.runs[index] = run;
-    const { stdout = "", stderr = "", end = 0, until } = this.#play(run);
+    const played = run.hasTerminal === true ? this.#playInTerminal(run, stream) : this.#play(run);
+    const { stdout = "", stderr = "", end = 0, until } = played instanceof Promise ? await played : played;
     // The server begins with an empty message, to say that the stream is ready.
     await send(stream, "stdout", "");
     await send(stream, "stdout", stdout);
@@ -76,9 +94,7 @@ export class PodExecs {
   }
 }
 
-/** The input of a terminal does not end, so it is not awaited. */
 async function withInput(run: PodRun, stream: ExecConnection, query: Call["query"]): Promise<PodRun> {
-  if (isYes(query.get("tty"))) return { ...run, hasTerminal: true };
   return isYes(query.get("stdin")) ? { ...run, stdin: await stream.input } : run;
 }
 

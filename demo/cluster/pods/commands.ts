@@ -84,9 +84,6 @@ const programNamed = (path: string): Program | undefined => {
 };
 
 export function playCommand(run: PodRun): Played {
-  // A terminal has no stream for errors.
-  if (run.hasTerminal === true) return { stdout: notPlayed("a terminal").stderr, end: 2 };
-
   const [name = "", ...args] = run.command;
   // The words of runc, as containerd passes them on.
   const failure = `OCI runtime exec failed: exec failed: unable to start container process: exec: "${name}": executable file not found in $PATH: unknown`;

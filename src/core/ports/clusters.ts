@@ -19,6 +19,7 @@ import type { WriteOptions, WriteOutcome } from "./cluster-writes.ts";
 import type { OpenHelm } from "./helm.ts";
 import type { ObjectListener, SubscribeOptions } from "./object-events.ts";
 import type { ExecCall, ExecStart } from "./pod-exec.ts";
+import type { TerminalCall, TerminalStart } from "./pod-terminal.ts";
 import type { ChangesQuery, SeenChanges } from "./recent-changes.ts";
 
 /**
@@ -176,6 +177,8 @@ export interface Cluster {
   write(call: Call, options: WriteOptions): Promise<WriteOutcome>;
   /** Starts a command in a pod with the caller's role. The call is never sent twice, whatever the answer. */
   exec(call: ExecCall): Promise<ExecStart>;
+  /** Like `exec`, for a process with a terminal. */
+  terminal(call: TerminalCall): Promise<TerminalStart>;
   /** Cleans up what sending left on the object, once the call has landed and that is recorded. Idempotent. */
   finish(call: Call, options: Pick<WriteOptions, "requestId" | "deadlineMs">): Promise<void>;
   /**

@@ -19,11 +19,11 @@ export interface ExecCall {
   readonly onOutput: (bytes: Uint8Array, stream: StreamName) => void;
 }
 
-export type ExecStart =
-  | ExecStream
+export type ExecStart = ExecStream | NotOpened;
+
+export type NotOpened =
   /** The command surely did not run. */
-  | { readonly kind: "refused"; readonly refusal: Refusal }
-  | { readonly kind: "unknown"; readonly says: string };
+  { readonly kind: "refused"; readonly refusal: Refusal } | { readonly kind: "unknown"; readonly says: string };
 
 export interface ExecStream {
   readonly kind: "started";

@@ -2,7 +2,7 @@
 
 import type { Locator } from "../kube/kube.ts";
 import type { StreamName } from "../records/output.ts";
-import type { ExecCall, ExecEnd, ExecStart, ExecStream } from "./pod-exec.ts";
+import type { ExecCall, ExecEnd, NotOpened } from "./pod-exec.ts";
 
 export interface TerminalSize {
   readonly columns: number;
@@ -20,7 +20,7 @@ export interface TerminalCall extends Pick<ExecCall, "deadlineMs" | "checkBefore
   readonly onOutput: (bytes: Uint8Array, stream: StreamName) => void;
 }
 
-export type TerminalStart = PodTerminal | Exclude<ExecStart, ExecStream>;
+export type TerminalStart = PodTerminal | NotOpened;
 
 /** A process with a terminal and with standard input. It begins paused: no output comes before `resume`. */
 export interface PodTerminal {

@@ -213,6 +213,8 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     },
     exec: async (call) =>
       (await import("./exec/start.ts")).startExec({ api: writer, clock, random: parts.random }, call),
+    terminal: async (call) =>
+      (await import("./exec/terminal.ts")).startTerminal({ api: writer, clock, random: parts.random }, call),
     finish: async (call, options) => {
       const live = isApplied(call) ? await writer.get(call.path) : null;
       if (isJsonObject(live)) await fixLastApplied(writer, call, options, live);

@@ -46,6 +46,7 @@ const withoutWrites = {
   preview: async () => null,
   write: rejectWrite,
   exec: rejectWrite,
+  terminal: rejectWrite,
   finish: rejectWrite,
   tokenFor: rejectWrite,
   helm: rejectWrite,

@@ -12,12 +12,19 @@ import type { OpenTransport } from "./transport.ts";
 const pingMs = 15_000;
 const maxStatusBytes = 64 * 1024;
 
-interface StreamOptions extends Pick<ExecCall, "onOutput"> {
+interface StreamOptions<T> extends Pick<ExecCall, "onOutput"> {
   readonly clock: Clock;
-  readonly openTransport: OpenTransport;
+  readonly openTransport: OpenTransport<T>;
 }
 
-export function readExecStream(socket: Duplex, { clock, openTransport, onOutput }: StreamOptions): ExecStream {
+interface OpenStream<T> extends Pick<ExecStream, "ended" | "close"> {
+  readonly transport: T;
+}
+
+export function readExecStream<T extends { ping(): void }>(
+  socket: Duplex,
+  { clock, openTransport, onOutput }: StreamOptions<T>,
+): OpenStream<T> {
   const { promise: ended, resolve } = Promise.withResolvers<ExecEnd>();
   const over = new AbortController();
   let status = Buffer.alloc(0);
@@ -28,7 +35,7 @@ export function readExecStream(socket: Duplex, { clock, openTransport, onOutput 
     resolve(parseStatus(tryJson(status.toString(), jsonLimits.usual)) ?? { kind: "lost", why });
   };
   const onEnd = (): void => close("The connection ended without a result.");
-  const { ping, sendInput } = openTransport(socket, {
+  const transport = openTransport(socket, {
     onData(channel, data) {
       if (over.signal.aborted) return;
       if (channel !== "status") onOutput(data, channel);
@@ -37,8 +44,8 @@ export function readExecStream(socket: Duplex, { clock, openTransport, onOutput 
     onEnd,
   });
   if (socket.destroyed) onEnd();
-  void keepAlive(clock, over.signal, ping);
-  return { kind: "started", ended, sendInput, close };
+  void keepAlive(clock, over.signal, transport.ping);
+  return { ended, close, transport };
 }
 
 async function keepAlive(clock: Clock, signal: AbortSignal, ping: () => void): Promise<void> {

@@ -3,7 +3,7 @@
 import type { Duplex } from "node:stream";
 import type { StreamName } from "../../../core/records/output.ts";
 
-interface TransportEvents {
+export interface TransportEvents {
   /** The bytes are freed when the call returns. */
   onData(channel: StreamName | "status", data: Buffer): void;
   /** No data follows. It may be called again. */
@@ -16,4 +16,4 @@ interface Transport {
   sendInput(text: string): void;
 }
 
-export type OpenTransport = (socket: Duplex, events: TransportEvents) => Transport;
+export type OpenTransport<T = Transport> = (socket: Duplex, events: TransportEvents) => T;

@@ -4,13 +4,14 @@
 import type { Duplex, Writable } from "node:stream";
 import * as ws from "ws";
 import { free } from "../../../core/free-buffer.ts";
-import type { OpenTransport } from "./transport.ts";
+import type { OpenTransport, TransportEvents } from "./transport.ts";
 
-const channels = ["stdin", "stdout", "stderr", "status"] as const;
+const channels = ["stdin", "stdout", "stderr", "status", "resize"] as const;
 /** Servers send 32 KiB at a time. */
 const maxMessageBytes = 4 * 2 ** 20;
 /** Between two messages there may be any number of pings. Further chunks are left to the garbage collector. */
 const maxFreedChunks = 64;
+const binaryMessage = { binary: true, fin: true, mask: true } as const;
 
 /** `ws` exports its framing for sockets that it did not open, but its types leave it out. */
 interface Framing {
@@ -20,28 +21,43 @@ interface Framing {
   ) => {
     ping(data: Buffer, mask: true): void;
     pong(data: Buffer, mask: true): void;
+    send(data: Buffer, options: typeof binaryMessage): void;
   };
 }
 
-export const openWebSocket: OpenTransport = (socket, { onData, onEnd }) => {
+interface Channels {
+  ping(): void;
+  send(channel: "stdin" | "resize", bytes: Uint8Array): void;
+}
+
+/** Pausing the socket stops the output. */
+export function openChannels(socket: Duplex, { onData, onEnd }: TransportEvents): Channels {
   const { Receiver, Sender } = ws as unknown as Framing;
   const [receiver, sender] = [new Receiver({ maxPayload: maxMessageBytes }), new Sender(socket)];
   receiver.on("message", (message: Buffer) => {
     const channel = channels[message[0] ?? 0];
-    if (channel !== undefined && channel !== "stdin") onData(channel, message.subarray(1));
+    if (channel === "stdout" || channel === "stderr" || channel === "status") onData(channel, message.subarray(1));
   });
   receiver.on("ping", (data: Buffer) => sender.pong(Buffer.from(data), true));
   receiver.on("conclude", onEnd).on("error", onEnd).on("finish", onEnd);
-  socket.on("close", () => receiver.end());
-  socket.pipe(receiver);
+
+  // The receiver takes each chunk at once. A pipe could resume a socket that the reader has paused.
+  socket.on("data", (chunk: Buffer) => receiver.write(chunk));
+  socket.on("end", () => receiver.end()).on("close", () => receiver.end());
   freeWhenRead(socket, receiver);
+
   return {
     ping: () => sender.ping(Buffer.alloc(0), true),
-    sendInput() {
-      throw new Error("a command over WebSocket has no standard input");
-    },
+    send: (channel, bytes) => sender.send(Buffer.concat([Buffer.of(channels.indexOf(channel)), bytes]), binaryMessage),
   };
-};
+}
+
+export const openWebSocket: OpenTransport = (socket, events) => ({
+  ping: openChannels(socket, events).ping,
+  sendInput() {
+    throw new Error("a command over WebSocket has no standard input");
+  },
+});
 
 /** Once a message is complete, the receiver holds nothing of the earlier chunks. These listeners must be the last ones. */
 function freeWhenRead(socket: Duplex, receiver: Writable): void {
