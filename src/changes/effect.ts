@@ -5,6 +5,7 @@ import { isJsonObject, type Json, listAt, textAt } from "../core/json/json.ts";
 import type { HeldMembership } from "../core/records/access.ts";
 import { findMembership, type MembershipTransition, toMembershipGoal } from "../core/records/membership.ts";
 import type { EffectChange, Goal, PlannedChange } from "../core/records/plan.ts";
+import { findRecordedAccess } from "../core/records/recorded-access.ts";
 import { findSql, withoutSqlFindings } from "../core/records/sql.ts";
 import { isStatement } from "../core/records/statement.ts";
 import { hasHiddenValues } from "../core/secrets/hidden-values.ts";
@@ -14,6 +15,7 @@ import { redactSides } from "../kubernetes/redact-diff.ts";
 import type { EffectView } from "./change-view.ts";
 import { databasePlaces, sqlPlaces } from "./database-places.ts";
 import { briefValue, type valueText } from "./format.ts";
+import { recordedAccessView } from "./grants/recorded-view.ts";
 import { objectPlace } from "./object-places.ts";
 
 /** The key of an outside system in `Identities`, next to those of the clusters. */
@@ -34,6 +36,12 @@ export function redactedSides(change: EffectChange) {
 export function effectView(change: EffectChange): EffectView {
   const membership = findMembership(change);
   if (membership !== null) return membershipView(membership);
+
+  const access = findRecordedAccess([change]);
+  return access === null ? generalView(change) : recordedAccessView(access, generalView(change));
+}
+
+function generalView(change: EffectChange): EffectView {
   const { unshown, objects, ...shown } = withoutSqlFindings(change);
   const { system, effect, on, input, before, turn, counts } = shown;
   const name = effectName(change);

@@ -4,6 +4,7 @@ import { pluginOfVerb } from "../core/config/plugins.ts";
 import { at } from "../core/json/json.ts";
 import { helmUpgradeVerb, releaseIn } from "../core/records/helm.ts";
 import { type Plan, settingChanges } from "../core/records/plan.ts";
+import { findRecordedAccess } from "../core/records/recorded-access.ts";
 import type { Request } from "../core/records/request.ts";
 import { findSql } from "../core/records/sql.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
@@ -24,12 +25,13 @@ export function versionMismatch(deps: Pick<Deps, "verbs" | "features">, request:
 /**
  * An older replica would replan another verb's Helm upgrade as a patch, and would make a timed edit without its return.
  * It can neither set nor end a freeze of one workload, and would run SQL in another zone, as another role or without its undo.
- * So each of these makes a plan's schema one higher.
+ * It does not know recorded roles. So each of these makes a plan's schema one higher.
  */
 export function planSchema({ name, schema = 1 }: AnyAction, plan: Pick<Plan, "changes" | "timed" | "returns">): number {
   const isEditViaHelm = name !== helmUpgradeVerb && releaseIn(plan.changes)?.action === "upgrade";
   const isOfWorkload = settingChanges(plan.changes).some(({ before, after }) => at(after ?? before, "workload"));
   const isNewerSql = findSql(plan.changes)?.format !== undefined;
   const isTimed = (plan.timed ?? plan.returns) !== undefined;
-  return schema + [isEditViaHelm, isOfWorkload, isNewerSql, isTimed].filter(Boolean).length;
+  const isRecorded = findRecordedAccess(plan.changes) !== null;
+  return schema + [isEditViaHelm, isOfWorkload, isNewerSql, isTimed, isRecorded].filter(Boolean).length;
 }

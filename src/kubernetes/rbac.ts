@@ -16,6 +16,7 @@ import {
   type ScopedRules,
   scopedRbacObjects,
 } from "./rbac-objects.ts";
+import { type RecordedRole, recordedRoleObjects } from "./rbac-recorded.ts";
 
 export type BotAccount =
   | { readonly kind: "ServiceAccount"; readonly namespace: string; readonly name: string }
@@ -45,6 +46,8 @@ export interface RbacInput {
   readonly listed: readonly ListedKind[];
   /** The catalogue's roles, by name. Without any, nothing can be granted. */
   readonly granted: Granted;
+  /** The recorded roles that can be granted in this cluster. */
+  readonly recorded?: readonly RecordedRole[];
   /** Where approvals give rights: in these namespaces, or everywhere for null. */
   readonly namespaces: readonly string[] | null;
   /** Approvals also give rights on cluster-scoped objects. */
@@ -75,7 +78,9 @@ const readVerbs: readonly string[] = ["get", "list", "watch"];
 export function rbacObjects(input: RbacInput): readonly JsonObject[] {
   const roles = approvedRoles(input);
   const places: RbacScopes = { namespaces: input.namespaces, accounts: input.granted.accounts };
-  const names = roles.map(({ name }) => name);
+  const { recorded = [] } = input;
+  const names = [...roles.map(({ name }) => name), ...recorded.map(({ group }) => group)];
+  const shells = recorded.map(({ rules }) => ({ rules: { namespaces: rules, accounts: [], cluster: [] } }));
   const bot = botSubject(input.bot);
   const toBot = { places, subject: bot };
   const named = (part?: string): string => botObjectName(input.installation, part);
@@ -84,7 +89,7 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
     ...(places.accounts === null ? [] : [namespaceObject(places.accounts)]),
     clusterRole(named(), [...cacheRules(input), reviewRule, ...impersonationRules(input, names)]),
     clusterRoleBinding(named(), named(), bot),
-    ...(input.constrained ? scopedRbacObjects(named("acts"), actRules(roles), toBot) : []),
+    ...(input.constrained ? scopedRbacObjects(named("acts"), actRules([...roles, ...shells]), toBot) : []),
     ...(catalogue.length === 0
       ? []
       : [
@@ -95,6 +100,7 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
     ...(input.standing ? [] : roles).flatMap(({ name, rules }) =>
       scopedRbacObjects(name, rules, { places, subject: groupSubject(name) }),
     ),
+    ...recorded.flatMap((role) => recordedRoleObjects(role, input)),
   ];
 }
 
@@ -175,8 +181,10 @@ export function impersonateRules({
 /**
  * A requester of a grant reads the role's current rules with their own rights. Each card shows the same to everybody.
  */
-export function catalogueRules({ granted }: Pick<RbacInput, "granted">): readonly Rule[] {
-  const clusterRoles = [...new Set([...granted.clusterRoles, ...granted.wide])];
+export function catalogueRules({ granted, recorded = [] }: Pick<RbacInput, "granted" | "recorded">): readonly Rule[] {
+  const clusterRoles = [
+    ...new Set([...granted.clusterRoles, ...granted.wide, ...recorded.map((role) => role.clusterRole)]),
+  ];
   return bindRules({ clusterRoles, roles: granted.roles }, ["get"]);
 }
 

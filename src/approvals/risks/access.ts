@@ -9,6 +9,7 @@ import { roleEscalations } from "./rbac.ts";
 export function accessRisks(access: PlannedAccess | undefined): readonly RiskFact[] {
   if (access === undefined) return [];
   const { beneficiary, role, where } = access;
+  const isRecorded = access.credential === "recorded";
   const facts: RiskFact[] = [];
   // A new binding already counts as an RBAC change. An extension changes no subject, but must count too.
   if (access.kind === "extension")
@@ -16,6 +17,14 @@ export function accessRisks(access: PlannedAccess | undefined): readonly RiskFac
       kind: "rbac-change",
       level: "medium",
       says: `${beneficiary.name} keeps ${role} in ${where}.`,
+      object: "",
+    });
+  // Nor does a recorded role's grant make a binding.
+  if (access.kind === "grant" && isRecorded)
+    facts.push({
+      kind: "rbac-change",
+      level: "medium",
+      says: `${beneficiary.name} gets ${role} in ${where}.`,
       object: "",
     });
   const powers = [...new Set(roleEscalations({ rules: access.rules.map(ruleJson) }))];
@@ -27,7 +36,7 @@ export function accessRisks(access: PlannedAccess | undefined): readonly RiskFac
       object: "",
     });
   const streams = streamingResources(access.rules);
-  if (streams.length > 0)
+  if (streams.length > 0 && !isRecorded)
     facts.push({
       kind: "open-streams",
       level: "high",

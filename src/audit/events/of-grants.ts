@@ -17,8 +17,8 @@ const where = text("Where it is held.");
 const holder = text("Who holds it, as a user id.");
 const until = count("When it ends, by the cluster's clock, in ms since 1970.");
 const credential = oneOf(
-  ["binding", "token", "membership"],
-  "How it is used: with the holder's own credentials, by a token, or as a member in another system.",
+  ["binding", "token", "membership", "recorded"],
+  "How it is used: with the holder's own credentials, by a token, as a member in another system, or for recorded shells.",
 );
 const how = oneOf(["expired", "revoked", "done", "removed", "not-confirmed", "not-begun", "incident"], "Why it ends.");
 const sample = { role: "read-logs", where: "shop on dev", holder: "U1ZBX8JQ3" };
@@ -80,6 +80,7 @@ export const grantEvents = {
       tty: booleanDetail("Whether it has a terminal."),
       user: text("The user name in the cluster, as reported."),
       holder: textOrNull("The grant's holder, as a user id. null for a request's approved command."),
+      shell: text("For a recorded shell: its id."),
       says,
     },
     required: ["cluster", "namespace", "pod", "subresource", "user", "holder"],

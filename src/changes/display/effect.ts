@@ -5,6 +5,7 @@ import { isJsonObject } from "../../core/json/json.ts";
 import type { HeldMembership } from "../../core/records/access.ts";
 import { findMembership, type MembershipTransition } from "../../core/records/membership.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
+import { findRecordedAccess, type RecordedAccess } from "../../core/records/recorded-access.ts";
 import { isStatement } from "../../core/records/statement.ts";
 import { visible } from "../../core/text/visible.ts";
 import { diffMask } from "../../kubernetes/redact-diff.ts";
@@ -12,6 +13,7 @@ import { textDiff } from "../../kubernetes/text-diff.ts";
 import type { ChangeDisplay } from "../change-view.ts";
 import { effectLines, effectName, effectView, redactedSides } from "../effect.ts";
 import { briefValue, valueText } from "../format.ts";
+import { recordedAccessName } from "../grants/recorded-view.ts";
 import { podCommandDisplay } from "./pod-command.ts";
 import { sqlDisplay } from "./sql.ts";
 import { statementDisplay } from "./statement.ts";
@@ -20,6 +22,8 @@ import { titledCode, wholeValue } from "./whole-values.ts";
 export function effectDisplay(change: EffectChange): ChangeDisplay {
   const membership = findMembership(change);
   if (membership !== null) return membershipDisplay(membership, effectView(change).name);
+  const access = findRecordedAccess([change]);
+  if (access !== null) return recordedAccessDisplay(access);
   const { unshown: _, objects: _objects, ...shown } = change;
   const { input, before } = shown;
   const name = effectName(change);
@@ -49,6 +53,19 @@ function wholeLines(change: EffectChange): readonly string[] {
   if (change.unshown === undefined) return lines;
   const tag = diffMask(effectName(change))(canonicalJson(change.unshown), "credentials");
   return lines.map((line) => line.replaceAll(placeholder, `${placeholder} ${tag}`));
+}
+
+/** The card says who gains what, so the change itself has nothing to add there. */
+function recordedAccessDisplay(access: RecordedAccess): ChangeDisplay {
+  const { decidedAs, role, user, isExtension } = access;
+  const line = `${isExtension ? "  keep" : "+ allow"} ${recordedAccessName(access)}`;
+  return {
+    card: () => ({ kind: "parts", parts: [] }),
+    whole: () => [titledCode(line, [])],
+    diff: () => `${line}\n`,
+    text: () => line,
+    json: () => ({ kind: "recorded-access", cluster: decidedAs.cluster, namespace: decidedAs.namespace, role, user }),
+  };
 }
 
 function membershipDisplay(change: HeldMembership & MembershipTransition, name: string): ChangeDisplay {

@@ -4,6 +4,7 @@ import { rulesOf, sameRules } from "../../core/kube/compare-rules.ts";
 import { type RightsRule, streamingResources } from "../../core/kube/rights.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { AccessConfig, RoleConfig } from "../../core/records/access.ts";
+import { isRecordedRole } from "../../core/records/recorded-access.ts";
 import { isRefusal, type Refusal, refuse, withCorrection, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 
@@ -59,7 +60,7 @@ export async function readRoleRules(
       `${role.bound.kind} ${role.bound.name} on ${cluster.info.name} has other rights than access.roles lists for ${role.name}.`,
       "Somebody changed one of them. The bot's admin must apply the role's manifest again.",
     );
-  const streams = role.allowStreams ? [] : streamingResources(rules);
+  const streams = role.allowStreams || isRecordedRole(role) ? [] : streamingResources(rules);
   if (streams.length === 0) return rules;
   return refuse(
     "open-streams",

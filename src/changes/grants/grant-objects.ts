@@ -14,6 +14,8 @@ import {
   type RoleConfig,
 } from "../../core/records/access.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
+import { type RecordedAccess, recordedAccessChange } from "../../core/records/recorded-access.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 const rbac = "rbac.authorization.k8s.io";
@@ -74,6 +76,20 @@ export function grantChanges(spec: GrantSpec): readonly ObjectChange[] {
     createChange(spec, kinds.secret, accountNamespace, { type: secretType }),
     binding,
   ];
+}
+
+/** The one change of a recorded role's grant, or of its extension. */
+export function recordedGrantChange(
+  spec: Pick<GrantSpec, "id" | "cluster" | "kinds" | "role" | "namespace" | "installation">,
+  holder: Pick<RecordedAccess, "user" | "isExtension">,
+): EffectChange {
+  const { id, cluster, kinds, role, namespace, installation } = spec;
+  return recordedAccessChange({
+    decidedAs: { cluster, kind: kinds.roleBinding, namespace, name: grantName(id), uid: "" },
+    labels: { [grantLabelKey(installation)]: id },
+    role: role.name,
+    ...holder,
+  });
 }
 
 function bindingChange(spec: GrantSpec): ObjectChange {

@@ -5,6 +5,7 @@ import { isHuman, type Person } from "../../core/person.ts";
 import type { Grant } from "../../core/records/access.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { plainTime } from "../../core/time/plain-time.ts";
+import { anyShellLine } from "./shell-line.ts";
 
 export function alreadyHandedOver({ id }: Grant, at: number): Refusal {
   return refuse(
@@ -40,6 +41,12 @@ export function checkHandOver(grant: Grant, person: Person, now: number): Refusa
   if (grant.state === "ended") return grantOverRefusal(grant);
   if (grant.state !== "active")
     return refuse("grant-over", `${grant.id} is ${grant.state}: ${grant.says}.`, "See what is active: `/ops grants`");
+  if (grant.credential === "recorded")
+    return refuse(
+      "wrong-kind",
+      `${grant.id} has no kubeconfig: the bot opens its shells.`,
+      `Run: ${anyShellLine(grant)}`,
+    );
   if (grant.credential !== "token")
     return refuse("wrong-kind", `${grant.id} has no kubeconfig of its own.`, "Use your own kubeconfig.");
   if (grant.handedOverAt !== null) return alreadyHandedOver(grant, grant.handedOverAt);

@@ -93,6 +93,7 @@ const credentialText = {
   binding: "with their own kubeconfig",
   token: "with a kubeconfig that the bot makes",
   membership: "as a member",
+  recorded: "only through the bot",
 } as const satisfies Record<Credential, string>;
 
 /** Renders who gains which rights. It goes before the objects, because the rights are what people approve. */
@@ -102,7 +103,8 @@ export function accessParts({ access }: Plan, maxGains = maxGainsShown): readonl
   const { clusterUser, isMapped, sharedWith = [] } = beneficiary;
   const asUser = clusterUser === undefined ? [] : [", as the cluster user ", code(visible(clusterUser))];
   // A mapped person may have some of the rights already, through groups that the bot does not know.
-  const verb = kind === "grant" ? `gets these ${isMapped ? "" : "new "}rights` : "keeps these rights";
+  const areNew = !isMapped && credential !== "recorded";
+  const verb = kind === "grant" ? `gets these ${areNew ? "new " : ""}rights` : "keeps these rights";
   const hidden = gains.length - maxGains;
   const more = hidden > 0 ? `\n… and ${hidden} more resources, which the attached diff names` : "";
   const parts: Piece[] = [

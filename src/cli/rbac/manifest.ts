@@ -10,13 +10,14 @@ import {
   rbacManagerName,
   watchesUserName,
 } from "../../core/kube/installation.ts";
-import { catalogueManifests, grantedRoles } from "../../features/access/model/manifests.ts";
+import { catalogueManifests, grantedRoles, recordedRoles } from "../../features/access/model/manifests.ts";
 import { systems } from "../../integrations/index.ts";
 import { botUserName } from "../../kubernetes/grants/removers.ts";
 import { botSubject, type ListedKind, rbacObjects } from "../../kubernetes/rbac.ts";
 import { accountNames, accountObjects } from "../../kubernetes/rbac-accounts.ts";
 import { bindings } from "../../kubernetes/rbac-objects.ts";
 import { ownRbacObjects } from "../../kubernetes/rbac-own.ts";
+import type { RecordedRole } from "../../kubernetes/rbac-recorded.ts";
 import { watchAccountObjects, watchTriggerObjects } from "../../kubernetes/rbac-watches.ts";
 import { enforcementReaderObjects } from "../../kubernetes/streams/rules.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
@@ -32,12 +33,13 @@ export function rbacManifest(config: Config, cluster: ClusterConfig, options: Rb
   const rights = computeRights(config, cluster, options);
   assertSafeSubjects(config, cluster, rights);
   const hasChannels = config.watches.channels.length > 0;
+  const opensStreams = cluster.podCommands !== undefined || (rights.recorded ?? []).length > 0;
   const objects = [
     ...catalogueManifests(config.access),
     ...(cluster.impersonation === undefined ? ownRbacObjects(rights) : rbacObjects(rights)),
     ...accountObjects(config, rights),
     ...secretReaderManifests(cluster, rights),
-    ...(cluster.podCommands !== undefined && cluster.impersonation !== undefined
+    ...(opensStreams && cluster.impersonation !== undefined
       ? enforcementReaderObjects(botObjectName(config.installation, "reads-enforcement"), rights)
       : []),
     ...(config.accounts.some(({ user }) => user === watchesUserName(config.installation))
@@ -97,6 +99,7 @@ function computeRights(config: Config, cluster: ClusterConfig, options: RbacOpti
     reads: [...basicReads, ...verbs.flatMap(({ reads }) => reads)],
     listed,
     granted: grantedRoles(config.access),
+    recorded: grantableRecordedRoles(config, cluster, verbs),
     namespaces: options.namespaces ?? null,
     clusterScoped: options.namespaces === undefined || options.clusterScoped === true,
     groups: [...new Set([...(listedGroups(mapping) ?? []), ...(options.groups ?? []), ...(unlinked?.groups ?? [])])],
@@ -109,6 +112,15 @@ function computeRights(config: Config, cluster: ClusterConfig, options: RbacOpti
     extraKeys: Object.keys(mapping?.extra ?? {}),
     constrained: options.constrained,
   };
+}
+
+function grantableRecordedRoles(
+  { access }: Config,
+  cluster: ClusterConfig,
+  verbs: Rights["verbs"],
+): readonly RecordedRole[] {
+  const opensShells = cluster.impersonation !== undefined && verbs.some(({ name }) => name === "grant");
+  return opensShells ? recordedRoles(access) : [];
 }
 
 /** Parses a kind such as `configmaps` or `deployments.apps`. */

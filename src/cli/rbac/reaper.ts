@@ -15,7 +15,8 @@ export function reaperManifest(config: Config, cluster: ClusterConfig, image: st
   if (!/^[\w][\w.:/@-]*$/.test(image))
     throw new UsageError(`--reaper “${image}” is not an image. Example: --reaper registry.example/countersign:TAG`);
   const resources = reaperResources(config);
-  if (resources.length === 0) throw new UsageError("access.roles has no role in Kubernetes, so no reaper is needed.");
+  if (resources.length === 0)
+    throw new UsageError("access.roles has no role that is bound in Kubernetes, so no reaper is needed.");
   const { installation, access } = config;
   const flags = [
     ...(installation === undefined ? [] : [`--installation, ${installation}, `]),

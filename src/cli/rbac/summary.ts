@@ -34,6 +34,7 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
     `Impersonation: ${impersonationText(config, rights, actsAsItself)}${accountRightsText(config, rights)}${reviewsText}`,
     ...secretReaderLines(cluster, rights),
     ...commandLines(rights, actsAsItself),
+    ...recordedLines(rights),
     ...readersLines(rights),
     ...grantLines(cluster, rights),
     "Print it again after an upgrade, and when the policy allows more verbs or roles, accounts or groups change. countersign doctor says when.",
@@ -123,7 +124,7 @@ function secretsText({ impersonation, watchTlsSecrets, secretReader }: ClusterCo
 
 function impersonationText(
   { accounts }: Config,
-  { users, groups, constrained, installation }: Rights,
+  { users, groups, constrained, installation, recorded = [] }: Rights,
   actsAsItself: boolean,
 ): string {
   const accountUsers = accounts.map(({ user }) => user).join(", ");
@@ -134,7 +135,8 @@ function impersonationText(
       : `no people, only the accounts ${accountUsers} (${form}).`;
   const usersText =
     users === null ? "a user of any name (list them with --users where you can)" : users.join(", ") || "no user";
-  const inGroups = [...groups, approvedGroup("VERB", installation)].join(", ");
+  const ofShells = recorded.map(({ group }) => group);
+  const inGroups = [...groups, approvedGroup("VERB", installation), ...ofShells].join(", ");
   return `${form}. The bot may act as ${usersText}, in the groups ${inGroups} and no other${accountUsers && `; and as the accounts ${accountUsers}`}.`;
 }
 
@@ -153,9 +155,23 @@ function commandLines({ verbs, standing }: Rights, actsAsItself: boolean): reado
   return [`Commands: to the cluster, ${who} may run any command in any of these pods, and so read their Secrets.`];
 }
 
+function recordedLines({ recorded = [], standing }: Rights): readonly string[] {
+  if (recorded.length === 0) return [];
+
+  const groups = recorded.map(({ group }) => group).join(", ");
+  const power = standing
+    ? "These get no rights: holders need their own."
+    : "To the cluster, it may then run any command in the pods of these roles, and so read their Secrets.";
+  return [`Recorded shells: the bot opens them as their holder, in the groups ${groups}. ${power}`];
+}
+
 function grantLines(cluster: ClusterConfig, rights: Rights): readonly string[] {
   const { namespaces, accounts, cluster: clusterRules } = endRules(rights);
   const bindings = [...namespaces, ...clusterRules].flatMap(({ resources }) => resources).join(" and ");
+  if (bindings === "" && (rights.recorded ?? []).length > 0)
+    return [
+      "Temporary access: only to recorded roles, which need no reaper. Everybody (system:authenticated) may read these roles.",
+    ];
   if (bindings === "")
     return [
       "Temporary access: none, so there is no namespace for grants, and no reaper once earlier grants have ended.",

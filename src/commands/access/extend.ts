@@ -20,7 +20,7 @@ import {
 } from "../../core/records/access.ts";
 import { membershipChange } from "../../core/records/membership.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
-import type { Draft, Invocation } from "../../core/records/plan.ts";
+import type { Draft, EffectChange, Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -29,6 +29,7 @@ import { readDuration } from "../../core/verbs/read-args.ts";
 import { describeLimits } from "../../features/access/model/enforced.ts";
 import { findGrant, formatRegrantHint, grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 import { identifyHolder } from "../../features/access/model/grantee.ts";
+import { observeRecordedExtension } from "../../features/access/model/recorded/extension.ts";
 import { rightsLines } from "../../features/access/model/rights.ts";
 import { type Live, requireCluster } from "../../kubernetes/live/live.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
@@ -46,6 +47,9 @@ interface Facts {
   readonly rules: readonly RightsRule[];
   /** What enforcement refuses despite the grant, for the card. */
   readonly limits: readonly string[];
+  readonly gains: readonly string[];
+  /** The one change of a grant that has no objects. */
+  readonly change: EffectChange | null;
 }
 
 export const extend = defineChange({
@@ -77,7 +81,15 @@ export const extend = defineChange({
     if (isRefusal(beneficiary)) return beneficiary;
     const request = await findRequest(requests, grant.id);
     if (isRefusal(request)) return request;
-    const rules = grant.membership === undefined ? await currentRules(clusters, grant, role) : [];
+    const known = { grant, beneficiary, role, asked: request.invocation, objects: [] };
+    const approved = request.plan;
+    const recorded = await observeRecordedExtension({ clusters, grants, people }, { grant, role, approved });
+    if (recorded !== null) return isRefusal(recorded) ? recorded : { ...known, ...recorded };
+    if (grant.membership !== undefined) {
+      const change = membershipChange(grant.membership, { before: true, after: true });
+      return { ...known, change, rules: [], limits: [], gains: [grant.role] };
+    }
+    const rules = await currentRules(clusters, grant, role);
     if (isRefusal(rules)) return rules;
     const objects: Live[] = [];
     for (const object of grant.objects) {
@@ -87,10 +99,11 @@ export const extend = defineChange({
     }
     const binding = grant.objects.at(-1);
     const limits = binding ? describeLimits(rules, await grants.enforcement(binding.cluster, binding.namespace)) : [];
-    return { grant, beneficiary, role, asked: request.invocation, objects, rules, limits };
+    const gains = rightsLines(expandRules(rules, grantNamespace(grant)));
+    return { ...known, change: null, objects, rules, limits, gains };
   },
   decide: (
-    { grant, beneficiary, role, asked, objects, rules, limits },
+    { grant, beneficiary, role, asked, objects, rules, limits, gains, change },
     args,
     { approvedLengthMs },
   ): Draft | Refusal => {
@@ -115,17 +128,13 @@ export const extend = defineChange({
       where: grant.where,
       rules,
       probe: null,
-      gains: grant.membership === undefined ? rightsLines(expandRules(rules, grantNamespace(grant))) : [grant.role],
+      gains,
     };
-    const { membership } = grant;
     return draft({
       title: `Extend ${grant.id}, ${role.name} of ${grant.beneficiary.name} in ${grant.where}, by ${formatDuration(totalMs - grant.lengthMs)} to ${formatDuration(totalMs)}`,
-      changes:
-        membership === undefined
-          ? objects.map((live) => extensionChange(live, totalMs))
-          : [membershipChange(membership, { before: true, after: true })],
+      changes: change === null ? objects.map((live) => extensionChange(live, totalMs)) : [change],
       goals:
-        membership === undefined
+        change === null
           ? objects.map((live) => ({ kind: "present", object: live.ref }))
           : [{ kind: "effect", change: 0 }],
       undo: { kind: "none", because: `it ends by itself. To end it earlier: \`/ops revoke ${grant.id}\`` },

@@ -27,6 +27,7 @@ import {
   refuseAlreadyHeld,
 } from "../../features/access/model/grant-overlap.ts";
 import { identifyGrantee, lookUpGrantee, readPerson } from "../../features/access/model/grantee.ts";
+import { observeRecorded, type RecordedFacts, recordedDraft } from "../../features/access/model/recorded/draft.ts";
 import { findGainedRights, withAdmittedStreams } from "../../features/access/model/rights.ts";
 import { readRunFlag, type StreamLine, spellRunFlag } from "../../features/access/model/stream-line.ts";
 import { requireCluster } from "../../kubernetes/live/live.ts";
@@ -64,7 +65,7 @@ export const grant = defineChange({
     { clusters, people, grants },
     args,
     commandContext,
-  ): Promise<GrantFacts | MembershipFacts | Refusal> => {
+  ): Promise<GrantFacts | MembershipFacts | RecordedFacts | Refusal> => {
     const role = findAccessRole(grants.catalogue, args.role);
     if (isRefusal(role)) return role;
     const isMembership = role.bound.kind === "membership";
@@ -89,6 +90,10 @@ export const grant = defineChange({
     const { names } = identified;
     const cluster = requireCluster(clusters, place.cluster);
     if (isRefusal(cluster)) return cluster;
+    if (credential === "recorded") {
+      const wish = { role, namespace: place.namespace ?? "", ...identified, run: args.run, notBefore: start, held };
+      return observeRecorded(grants, cluster, wish);
+    }
     const kinds = await grantKinds(cluster);
     if (isRefusal(kinds)) return kinds;
     const rules = await readRoleRules(cluster, role, place.namespace);
@@ -127,6 +132,10 @@ export const grant = defineChange({
     const grantRequest = { lengthMs: args.for, commandContext };
     if (facts.kind === "membership") {
       const planned = membershipDraft(facts, { ...grantRequest, beneficiary: toPersonRef(facts.grantee) });
+      return isRefusal(planned) ? planned : draft(planned);
+    }
+    if (facts.kind === "recorded") {
+      const planned = recordedDraft(facts, grantRequest);
       return isRefusal(planned) ? planned : draft(planned);
     }
     if (facts.gained.lines.length === 0) {

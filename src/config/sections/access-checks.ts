@@ -6,21 +6,25 @@ import type { Problem } from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { type RightsRule, streamingResources } from "../../core/kube/rights.ts";
 import { credentials, minGrantMs, minTokenMs, type RoleConfig } from "../../core/records/access.ts";
+import { isRecordedRole } from "../../core/records/recorded-access.ts";
 import { checkThatText, exactlyOne, listKeys, prefixProblemPaths } from "../checks.ts";
 import { checkKnownName, formatSuggestion, unknownNameProblem } from "../suggestion.ts";
+import { recordedRoleProblems } from "./recorded-roles.ts";
 
 const rolesKeys = { scim: "groups", github: "teams", dataos: "useCases" } as const;
-const clusterOnlyKeys = ["clusterRole", "role", "rules", "scope", "credential", "allowStreams"] as const;
+const clusterOnlyKeys = ["clusterRole", "role", "rules", "scope", "credential", "allowStreams", "recorded"] as const;
 
 /** The paths of the problems are relative to the section. */
-export function accessProblems({ access, identity, policy, file }: Config): readonly Problem[] {
+export function accessProblems(config: Config): readonly Problem[] {
+  const { access, identity, policy, file } = config;
   const groups = policy.groups.filter(({ isFormer }) => isFormer !== true).map(({ name }) => String(name));
   const noSignInMessage = "People are known in other systems by their sign-in. Configure identity, or remove targets.";
   const written = listAt(file, "access", "targets");
   return [
     ...(written.length > 0 && identity === null ? [{ path: ["targets"], message: noSignInMessage }] : []),
     ...access.roles.flatMap((role, index) => {
-      const problems = roleProblems(role, listAt(file, "access", "roles")[index] ?? {}, access.targets);
+      const entry = listAt(file, "access", "roles")[index] ?? {};
+      const problems = roleProblems(role, entry, config);
       return [...prefixProblemPaths(["roles", index], problems), ...timeProblems(role, file, index)];
     }),
     ...access.targets.flatMap((target) => {
@@ -49,9 +53,11 @@ function timeProblems(
   );
 }
 
-function roleProblems(role: RoleConfig, written: Json, targets: readonly AccessTargetConfig[]): readonly Problem[] {
+function roleProblems(role: RoleConfig, written: Json, config: Config): readonly Problem[] {
+  const { targets } = config.access;
   const systemName = textAt(written, "on");
-  if (systemName === "" || systemName === "kubernetes") return clusterRoleProblems(role, written);
+  if (systemName === "" || systemName === "kubernetes")
+    return isRecordedRole(role) ? recordedRoleProblems(role, written, config) : clusterRoleProblems(role, written);
   const target = targets.find(({ name }) => name === systemName);
   if (target === undefined)
     return [unknownNameProblem(["on"], "system", systemName, ["kubernetes", ...targets.map(({ name }) => name)])];

@@ -5,6 +5,7 @@ import * as s from "../../core/config/settings.ts";
 import { botObjectName, type Installation } from "../../core/kube/installation.ts";
 import type { RightsRule } from "../../core/kube/rights.ts";
 import type { AccessConfig, Credential, RoleConfig } from "../../core/records/access.ts";
+import { shellRules } from "../../core/records/recorded-access.ts";
 import { uniqueNames } from "../checks.ts";
 import { groups, name } from "../kinds.ts";
 import { targetConfigs, targets } from "./access-targets.ts";
@@ -44,6 +45,9 @@ const role = s.object("A role that people can have for a limited time.", ["name"
   allowStreams: s.flag("Allow exec, attach, port-forward and proxy, whose open streams outlive the access.", {
     default: false,
   }),
+  recorded: s.flag(
+    "The bot opens shells for the holder, records them, and cuts them when the access ends: docs/use/shells.md. Without `rules`, in any pod of the namespace.",
+  ),
 });
 
 type Role = s.ValueOf<typeof role>;
@@ -84,7 +88,7 @@ interface RoleContext {
 function roleConfig(parsed: Role, { maxForMs, known, installation }: RoleContext): RoleConfig {
   const { name: roleName, title, scope, allowStreams, credential, rules } = parsed;
   const target = known.find((candidate) => candidate.name === parsed.on);
-  return {
+  const role: RoleConfig = {
     name: roleName,
     title,
     scope,
@@ -94,6 +98,8 @@ function roleConfig(parsed: Role, { maxForMs, known, installation }: RoleContext
     credentials: target === undefined ? credential : ["membership"],
     maxForMs: parsed.maxForMs ?? maxForMs,
   };
+  if (parsed.recorded !== true || target !== undefined) return role;
+  return { ...role, rules: role.rules ?? shellRules, credentials: ["recorded"] };
 }
 
 /**

@@ -11,8 +11,8 @@ import { minuteMs } from "../time/duration.ts";
 
 /** How the holder uses a cluster role: with their own credentials, or with a token issued for the grant. */
 export const credentials = ["binding", "token"] as const;
-/** A role in another system is always a `membership`. */
-export type Credential = (typeof credentials)[number] | "membership";
+/** A role in another system is always a `membership`. With `recorded`, the bot opens shells for the holder. */
+export type Credential = (typeof credentials)[number] | "membership" | "recorded";
 
 /** One role of the catalogue, which lists everything that can be granted. */
 export interface RoleConfig {
@@ -75,9 +75,9 @@ interface Probe {
   readonly access: Access;
 }
 
-/** The person who gets a grant. Only a grant by binding has the further fields. */
+/** The person who gets a grant. Only a grant by binding, or a recorded one, has the further fields. */
 export interface Beneficiary extends PersonRef {
-  /** The user that the binding names. */
+  /** The user that the binding names, or as whom the bot opens recorded shells. */
   readonly clusterUser?: string;
   /** That name is from `access.clusterUsers`, so the person's groups in the cluster are unknown. */
   readonly isMapped?: true;
@@ -113,6 +113,16 @@ export interface HeldMembership {
   readonly member: Member;
 }
 
+/** Where a grant in a cluster applies. */
+export interface GrantPlace {
+  readonly cluster: string;
+  /** null: the whole cluster. */
+  readonly namespace: string | null;
+}
+
+/** Returns undefined for a membership in another system. A binding is the last of a grant's objects. */
+export const placeOfGrant = ({ recordedIn, objects }: Grant): GrantPlace | undefined => recordedIn ?? objects.at(-1);
+
 const grantStates = ["planned", "active", "ending", "ended"] as const;
 /**
  * `planned`: approved, but not yet read back. `active`: the cluster confirms the access.
@@ -138,6 +148,8 @@ export interface Grant {
   readonly probe: Probe | null;
   /** The membership in another system, in which case there are no objects. Absent for cluster roles. */
   readonly membership?: HeldMembership;
+  /** Only for a recorded role. It has no objects, so an older version finds no stream to admit for it. */
+  readonly recordedIn?: GrantPlace;
   readonly lengthMs: number;
   readonly plannedAt: number;
   /** A planned start, or null. */

@@ -55,7 +55,7 @@ function grantsStream({ access, changes }: Plan, { user, namespace, pod, subreso
   );
 }
 
-async function isActiveInLog({ audit }: Store, { id }: Grant, now: number): Promise<boolean> {
+export async function isActiveInLog({ audit }: Store, { id }: Grant, now: number): Promise<boolean> {
   const codes = ["grant.activated", "grant.extended", "grant.ending", "grant.ended"] as const;
   const records = (await audit.list({ request: id, codes, limit })).filter(({ outcome }) => outcome === "ok");
   if (records.some(({ code }) => code === "grant.ending" || code === "grant.ended")) return false;

@@ -1,4 +1,4 @@
-// Decides for the admission webhook whether a stream into a pod is a request's approved command, or a grant's.
+// Decides for the admission webhook whether a stream into a pod is an approved command, a recorded shell or a grant's.
 // A stream is admitted only once its audit record is committed.
 
 import { isDeepStrictEqual } from "node:util";
@@ -17,6 +17,7 @@ import { plainEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { isApprovedDigest } from "./approved-digest.ts";
 import { findHeldGrant } from "./grants.ts";
+import { findClaimedShell, isShellClaim, isStarting } from "./recorded-shells.ts";
 
 export interface StreamAdmission extends PodStream {
   /** The request that the caller's `extra` user info names, or "". */
@@ -33,6 +34,7 @@ const usedForMs = 24 * hourMs;
 export async function isStreamAdmitted(deps: StreamDeps, stream: StreamAdmission): Promise<boolean> {
   // The answer rests on the store, the audit log and the clock. A restored backup, for one, may lack a revocation.
   if (deps.checkChangesAllowed() !== null) return false;
+  if (isShellClaim(stream.claim)) return admitShellOnce(deps, stream);
   // A grant of the requester must not let the bot send anything but the approved command.
   return stream.claim === "" ? admitHolder(deps, stream) : admitCommandOnce(deps, stream);
 }
@@ -76,6 +78,24 @@ async function admitCommandOnce(deps: StreamDeps, stream: StreamAdmission): Prom
   return store.transact(async (tx) => {
     if (!(await tx.seen.mark(`admitted-command:${id}`, clock.now() + usedForMs))) return false;
     await appendAudit(tx, admittedEvent(stream, id, null), deps.channels.audit);
+    return true;
+  });
+}
+
+/** A second stream under the same claim would be a shell that nobody records. */
+async function admitShellOnce(deps: StreamDeps, stream: StreamAdmission): Promise<boolean> {
+  const { store, clock } = deps;
+  const shell = await findClaimedShell(deps, stream);
+  if (shell === null) return false;
+
+  return store.transact(async (tx) => {
+    // Somebody may have ended either of them meanwhile.
+    const [current, grant] = [await tx.shells.get(shell.id), await tx.grants.get(shell.grant)];
+    if (current === null || !isStarting(current, clock.now()) || grant?.state !== "active") return false;
+    if (!(await tx.seen.mark(`admitted-shell:${shell.id}`, clock.now() + usedForMs))) return false;
+
+    const event = admittedEvent(stream, shell.grant, shell.holder.userId);
+    await appendAudit(tx, { ...event, details: { ...event.details, shell: shell.id } }, deps.channels.audit);
     return true;
   });
 }

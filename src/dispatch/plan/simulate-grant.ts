@@ -1,15 +1,23 @@
 // Simulates the plan of a grant, with the same objects as a real one as far as the policy looks at them.
+
 import type { QuestionInput } from "../../approvals/policy/question.ts";
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
-import { type GrantKinds, grantChanges } from "../../changes/grants/grant-objects.ts";
+import {
+  type GrantKinds,
+  type GrantSpec,
+  grantChanges,
+  recordedGrantChange,
+} from "../../changes/grants/grant-objects.ts";
 import { chooseCredential } from "../../changes/grants/grant-time.ts";
 import { asClusterName, asHumanId, type RequestId } from "../../core/ids.ts";
 import { isJsonObject } from "../../core/json/json.ts";
 import type { Kind } from "../../core/kube/kube.ts";
+import type { Place } from "../../core/policy/policy.ts";
 import type { AccessConfig, PlannedAccess, RoleConfig } from "../../core/records/access.ts";
 import { membershipChange } from "../../core/records/membership.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Plan, PlannedChange } from "../../core/records/plan.ts";
+import { isRecordedRole } from "../../core/records/recorded-access.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
 /** If no catalogue role is named, a role with unknown rights is assumed. */
@@ -19,7 +27,8 @@ export function simulateGrant(
 ): Pick<Plan, "changes" | "access" | "risks"> {
   const role = roles.find(({ name }) => name === args.role) ?? anyRole;
   const requested = chooseCredential(role, args.as?.toLowerCase());
-  const credential = isRefusal(requested) ? "binding" : requested;
+  const usual = isRecordedRole(role) ? "recorded" : "binding";
+  const credential = isRefusal(requested) ? usual : requested;
   const isExtension = verb === "extend";
   const access: PlannedAccess = {
     kind: isExtension ? "extension" : "grant",
@@ -33,6 +42,27 @@ export function simulateGrant(
     gains: [],
     probe: null,
   };
+  const changesIn = (scope: Place): readonly PlannedChange[] => {
+    const spec: GrantSpec = {
+      id: placeholderId,
+      cluster: asClusterName(scope.cluster),
+      kinds,
+      role,
+      credential,
+      accountNamespace,
+      installation,
+      namespace: scope.namespace,
+      subject: { user: "", groups: [] },
+      lengthMs: 0,
+      reason: null,
+    };
+    if (credential === "recorded") return [recordedGrantChange(spec, { user: "", isExtension })];
+
+    return grantChanges(spec).map((change): PreviewedChange => {
+      const after = isJsonObject(change.call.body) ? change.call.body : {};
+      return isExtension ? { ...change, operation: "update", before: after, after } : { ...change, after };
+    });
+  };
   const changes: readonly PlannedChange[] =
     role.bound.kind === "membership"
       ? [
@@ -41,24 +71,7 @@ export function simulateGrant(
             { before: isExtension, after: true },
           ),
         ]
-      : places.flatMap((scope) =>
-          grantChanges({
-            id: placeholderId,
-            cluster: asClusterName(scope.cluster),
-            kinds,
-            role,
-            credential,
-            accountNamespace,
-            installation,
-            namespace: scope.namespace,
-            subject: { user: "", groups: [] },
-            lengthMs: 0,
-            reason: null,
-          }).map((change): PreviewedChange => {
-            const after = isJsonObject(change.call.body) ? change.call.body : {};
-            return isExtension ? { ...change, operation: "update", before: after, after } : { ...change, after };
-          }),
-        );
+      : places.flatMap(changesIn);
   return { changes, access, risks: riskFactsOf(changes, access) };
 }
 

@@ -1,4 +1,4 @@
-// After a restore, erases tokens that may have been handed over, and ends grants that may have begun, since the backup.
+// After a restore, erases tokens that may have been handed over, and ends grants that may have begun or ended, since the backup.
 
 import type { Tx } from "../../core/ports/store.ts";
 import { unlimited } from "../../core/ports/store.ts";
@@ -10,6 +10,8 @@ export async function resetGrantsAfterRestore(deps: Deps, tx: Tx): Promise<void>
   for (const grant of await tx.grants.list({ states: ["planned", "active"], limit: unlimited })) {
     if (grant.tokenOf !== null) await tx.grantTokens.erase(grant.tokenOf);
     const mayHaveBegun = grant.state === "planned" && (grant.notBefore ?? 0) <= deps.clock.now();
-    if (mayHaveBegun) await changeGrantInTx(deps, tx, grant.id, end);
+    // No cluster shows whether a recorded grant was revoked since the backup.
+    const mayBeRevoked = grant.state === "active" && grant.credential === "recorded";
+    if (mayHaveBegun || mayBeRevoked) await changeGrantInTx(deps, tx, grant.id, end);
   }
 }

@@ -1,12 +1,12 @@
 // Keeps grants with their cluster when it is renamed, so that each is still removed on time.
 import type { GrantReads } from "../../core/ports/store.ts";
-import type { Grant } from "../../core/records/access.ts";
+import { type Grant, placeOfGrant } from "../../core/records/access.ts";
 import type { Rename } from "../../core/records/known-clusters.ts";
 import type { ClusterRecordHooks } from "../../dispatch/feature.ts";
 import { formatGrantScope } from "./model/grant-draft.ts";
 
 /** Returns undefined for a membership in another system. */
-export const clusterOfGrant = ({ objects }: Grant): string | undefined => objects.at(-1)?.cluster;
+export const clusterOfGrant = (grant: Grant): string | undefined => placeOfGrant(grant)?.cluster;
 
 const openGrants = (grants: GrantReads) => grants.list({ states: ["planned", "active", "ending"], limit: 10_000 });
 
@@ -25,14 +25,15 @@ export const grantRecords: ClusterRecordHooks = {
 };
 
 function renameGrantCluster(grant: Grant, rename: Rename): Grant | null {
-  const binding = grant.objects.at(-1);
-  if (binding === undefined || rename(binding.cluster) === binding.cluster) return null;
-  const cluster = rename(binding.cluster);
+  const place = placeOfGrant(grant);
+  if (place === undefined || rename(place.cluster) === place.cluster) return null;
+  const cluster = rename(place.cluster);
   return {
     ...grant,
     revision: grant.revision + 1,
-    where: formatGrantScope(cluster, binding.namespace),
+    where: formatGrantScope(cluster, place.namespace),
     objects: grant.objects.map((object) => ({ ...object, cluster })),
     probe: grant.probe && { ...grant.probe, cluster },
+    ...(grant.recordedIn && { recordedIn: { ...grant.recordedIn, cluster } }),
   };
 }

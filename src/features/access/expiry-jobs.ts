@@ -6,6 +6,7 @@ import type { Job } from "../../core/ports/store.ts";
 import { expiresAfterAnnotation, type Grant, type HeldMembership } from "../../core/records/access.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
+import { isOtherCluster } from "../../dispatch/api/grants.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { clusterOfGrant } from "./cluster-records.ts";
 import { endJob, endRetryDelayMs, findDueWarning, nextWarningOrPollAt, warnJob } from "./model/grant-jobs.ts";
@@ -98,12 +99,19 @@ async function warn(deps: Deps, grant: Grant, now: number): Promise<void> {
 /** Only a successful read counts. An unreachable cluster proves nothing about the grant. */
 async function isRemoved(deps: Deps, grant: Grant): Promise<boolean> {
   if (grant.membership !== undefined) return isMembershipGone(deps, grant.membership);
+  if (grant.recordedIn !== undefined) return isClusterReplaced(deps, grant, grant.recordedIn.cluster);
   const binding = grant.objects.at(-1);
   const cluster = binding === undefined ? null : deps.clusters.get(binding.cluster);
   if (binding === undefined || cluster === null) return false;
   const live = await cluster.read(binding);
   if (isRefusal(live) || (live !== null && isGrantObject(live, grant, binding))) return false;
   return !isRefusal(await cluster.identity("fresh")) && !(await wasRenamed(deps, grant));
+}
+
+async function isClusterReplaced(deps: Deps, grant: Grant, cluster: string): Promise<boolean> {
+  const request = await deps.store.requests.get(grant.id);
+  if (request === null || !(await isOtherCluster(deps.store, cluster, request.plan))) return false;
+  return !(await wasRenamed(deps, grant));
 }
 
 async function isMembershipGone(deps: Deps, { target, member, role }: HeldMembership): Promise<boolean> {

@@ -51,6 +51,7 @@ function usageText(grant: Grant): string {
     token: "To use it, get your kubeconfig: it is shown once.",
     binding: "Use your own kubeconfig.",
     membership: "You are a member until then.",
+    recorded: "Your shells are recorded, and cut when it ends.",
   } as const;
   return texts[grant.credential];
 }
@@ -67,12 +68,15 @@ export function endedText(grant: Grant): string {
   const { ending } = grant;
   const by = ending === null || ending.by === null ? "" : ` by ${ending.by.name}`;
   const why = ending === null || ending.reason === null ? "" : ` (“${ending.reason}”)`;
+  const isRecorded = grant.credential === "recorded";
   const texts = {
     expired: "it expired",
     revoked: `revoked${by}${why}`,
     done: "it was given back",
-    removed: "somebody removed it in the cluster",
-    "not-confirmed": "the cluster did not confirm it, so it was taken back",
+    removed: isRecorded ? "another cluster has that name now" : "somebody removed it in the cluster",
+    "not-confirmed": isRecorded
+      ? `the bot could not confirm it, so it was taken back${why}`
+      : "the cluster did not confirm it, so it was taken back",
     "not-begun": "it never started",
     incident: "its incident was resolved",
   } as const;

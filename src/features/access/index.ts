@@ -1,6 +1,8 @@
 // The feature for temporary access: grants begin with an approved request, and end by themselves.
 
+import type { Effect } from "../../core/ports/effects.ts";
 import { findMembership } from "../../core/records/membership.ts";
+import { findRecordedAccess } from "../../core/records/recorded-access.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { noSuchSystem } from "../../dispatch/api/plans.ts";
 import type { Feature } from "../../dispatch/feature.ts";
@@ -15,6 +17,13 @@ import { activateGrant, readActivation, syncGrantWithRequest } from "./sync-with
 import { watchAccess } from "./watch-access.ts";
 
 const grantId = ({ id }: { readonly id: string }): string => id;
+
+/** The plan was just made again, which asked the cluster. The grant itself is stored when its request is done. */
+const recordedEffect: Effect = {
+  retry: "if-undone",
+  readState: async () => ({ stays: "a recorded role needs no binding" }),
+  send: async () => ({ kind: "done" }),
+};
 
 export const accessFeature: Feature = {
   name: "access",
@@ -39,6 +48,8 @@ export const accessFeature: Feature = {
   onTransition: syncGrantWithRequest,
   applyChange: createTokenBeforeBinding,
   effect(deps, id, change) {
+    if (findRecordedAccess([change]) !== null) return recordedEffect;
+
     const membership = findMembership(change);
     if (membership === null) return null;
     const target = deps.accessTargets.get(change.system);

@@ -4,9 +4,12 @@ import { isVetoer } from "../../approvals/quorum/counting-votes.ts";
 import { isNamedByNeed } from "../../approvals/quorum/quorum.ts";
 import { grantOverRefusal, noSuchGrant } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
+import { approvedGroup } from "../../core/kube/approved-group.ts";
 import type { Person } from "../../core/person.ts";
 import type { ExpiringItem, Grant } from "../../core/records/access.ts";
+import { callerRoleOf } from "../../core/records/recorded-access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { clusterConfig } from "../../dispatch/api/plans.ts";
 import { isUnsuspended } from "../../dispatch/api/temporary-changes.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
@@ -31,6 +34,10 @@ export function grantsPort(executionDeps: ExecutionDeps): Grants {
     list: (filter) => deps.store.grants.list(filter),
     clusterNamesOf: (person, cluster) => deps.clusterNamesOf(person, cluster),
     enforcement: (cluster, namespace) => readEnforced(deps, cluster, namespace),
+    recordedGroup(cluster, role) {
+      const mapping = clusterConfig(deps, cluster)?.impersonation;
+      return mapping === undefined ? null : approvedGroup(callerRoleOf(role), mapping.installation);
+    },
     hasSignIn: deps.config.identity !== null,
     othersWithUser: (holder, bound) => findOthersWithUser(deps, holder, bound),
     end: (id, by, options) => endNow(deps, id, by, options),

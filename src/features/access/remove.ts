@@ -41,6 +41,9 @@ export function removeGrantUnrecorded(deps: Deps, grant: Grant): Promise<Removal
 
 /** Deletes the binding first, because that ends the access whatever happens to the other objects. */
 async function removeAccess(deps: RemovalDeps, grant: Grant): Promise<Removal> {
+  if (grant.credential === "recorded")
+    return { kind: "gone", message: "It opens no more shells, and its open ones are cut within ten seconds." };
+
   for (const [index, object] of grant.objects.toReversed().entries()) {
     const failure = await removeObject(deps, grant, { object, index });
     if (failure !== null) return { kind: "not-yet", message: failure };

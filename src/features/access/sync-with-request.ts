@@ -6,6 +6,7 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { Grant, PlannedAccess } from "../../core/records/access.ts";
 import { findMembership } from "../../core/records/membership.ts";
 import { objectChanges } from "../../core/records/plan.ts";
+import { findRecordedAccess } from "../../core/records/recorded-access.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
@@ -71,6 +72,7 @@ function plannedGrant(request: Request, revision: number): Grant {
     reason: request.reason,
     objects: objectChanges(changes).map(({ object }) => object),
     ...plannedMembership(changes),
+    ...plannedRecording(changes),
     plannedAt: request.createdAt,
     notBefore: notBefore ?? null,
     activeAt: null,
@@ -91,6 +93,11 @@ function plannedMembership(changes: Request["plan"]["changes"]): Pick<Grant, "me
     : { membership: { target: change.target, role: change.role, member: change.member } };
 }
 
+function plannedRecording(changes: Request["plan"]["changes"]): Pick<Grant, "recordedIn"> {
+  const place = findRecordedAccess(changes)?.decidedAs;
+  return place === undefined ? {} : { recordedIn: { cluster: place.cluster, namespace: place.namespace } };
+}
+
 /** Reads the grant back before its request is done. Refuses if it can't be read or is not what was approved. */
 export async function readActivation(deps: Deps, request: Request): Promise<Activation | null | Refusal> {
   const { access, changes } = request.plan;
@@ -100,7 +107,7 @@ export async function readActivation(deps: Deps, request: Request): Promise<Acti
   const token = access.credential === "token" ? await storedToken(deps, request) : null;
   if (isRefusal(token)) return token;
   const objects: ObjectRef[] = [];
-  // An outside system gives no start time, so the grant's time runs from this read.
+  // Without a binding there is no start time, so the grant's time runs from this read.
   let activeAt = deps.clock.now();
   for (const change of objectChanges(changes)) {
     const live = (await deps.clusters.get(change.object.cluster)?.read(change.object)) ?? null;

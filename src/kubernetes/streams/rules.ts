@@ -5,6 +5,7 @@ import type { JsonObject } from "../../core/json/json.ts";
 import { approvedGroup } from "../../core/kube/approved-group.ts";
 import { botObjectName, type Installation } from "../../core/kube/installation.ts";
 import { execEffect } from "../../core/records/pod-command.ts";
+import { recordedRolePrefix } from "../../core/records/recorded-access.ts";
 import {
   admissionApiVersion as apiVersion,
   type Enforcement,
@@ -19,6 +20,9 @@ import { podStreams, streamHintVariables } from "./hint.ts";
 
 /** A suffix could give the name of another installation. */
 export const streamRulesName = (installation: Installation): string => `exec.${botObjectName(installation)}`;
+
+/** The bot may read the binding, but not the policy. This tells it that the policy knows recorded shells. */
+export const recordedShellsAnnotation = "countersign.dev/admits-recorded-shells";
 
 const webhookKind = { apiVersion, kind: "ValidatingWebhookConfiguration" };
 const webhookName = "streams.countersign.dev";
@@ -52,7 +56,7 @@ export function streamEnforcementObjects(input: Enforcement): readonly JsonObjec
   const binding = {
     apiVersion,
     kind: "ValidatingAdmissionPolicyBinding",
-    metadata,
+    metadata: { ...metadata, annotations: { [recordedShellsAnnotation]: "true" } },
     spec: {
       ...policyBindingSpec(name, input),
       ...(input.webhook !== null && { paramRef: { name, parameterNotFoundAction: "Deny" } }),
@@ -66,10 +70,12 @@ export function streamEnforcementObjects(input: Enforcement): readonly JsonObjec
 
 function policySpec({ installation, accounts, command, cluster, webhook }: Enforcement): JsonObject {
   const group = quoted(approvedGroup(execEffect, installation));
+  const recordedGroups = quoted(approvedGroup(recordedRolePrefix, installation));
+  const isInGroup = `request.userInfo.groups.exists(g, g == ${group} || g.startsWith(${recordedGroups}))`;
   const isAccount = accounts.length === 0 ? "" : ` || request.userInfo.username in ${quoted(accounts)}`;
   const variables = {
     hasRequest: hasRequestExpression,
-    isApproved: `request.subResource == "exec" && ((has(request.userInfo.groups) && ${group} in request.userInfo.groups)${isAccount})`,
+    isApproved: `request.subResource == "exec" && ((has(request.userInfo.groups) && ${isInGroup})${isAccount})`,
     // Anybody may hold a grant, which only the webhook knows. The policy reads the webhook to see that it will be asked.
     mayHoldGrant:
       webhook === null

@@ -1,5 +1,5 @@
 // Routine check that finds grants that fail to end, last too long, or pile up with one person.
-import type { Grant } from "../../../core/records/access.ts";
+import { type Grant, placeOfGrant } from "../../../core/records/access.ts";
 import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Check, CheckContext, Problem } from "../../../core/verbs/check.ts";
 
@@ -29,12 +29,11 @@ export const grants: Check = {
   },
 };
 
-/** Tests whether a grant applies in the target. It applies where its binding is, and the binding is its last object. */
-function appliesInTarget({ objects }: Grant, target: CheckContext["target"]): boolean {
+function appliesInTarget(grant: Grant, target: CheckContext["target"]): boolean {
   if (target.kind === "everything") return true;
-  const binding = objects.at(-1);
-  if (binding?.cluster !== target.cluster) return false;
-  return target.kind === "cluster" || binding.namespace === null || binding.namespace === target.namespace;
+  const place = placeOfGrant(grant);
+  if (place?.cluster !== target.cluster) return false;
+  return target.kind === "cluster" || place.namespace === null || place.namespace === target.namespace;
 }
 
 function findProblem(grant: Grant, held: number, now: number): Problem | null {

@@ -5,7 +5,7 @@ import { digestOf } from "../../../core/json/digest.ts";
 import { type Kube, type KubeValue, listAt, mapAt, textAt, type WithObject } from "../../../core/kube/fields.ts";
 import { readGrantId } from "../../../core/kube/installation.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import type { Grant } from "../../../core/records/access.ts";
+import { type Grant, placeOfGrant } from "../../../core/records/access.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { type ClusterReader, readAcross, targetsAcross } from "../../../kubernetes/live/across-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -30,10 +30,10 @@ export async function gatherAccess(
     return items.filter((item) => !isDefaultBinding(item.object) && !belongsToGrant(item, live)).map(bindingItem);
   });
   const inScope = live.filter(
-    ({ state, objects }) =>
-      state === "active" &&
+    (grant) =>
+      grant.state === "active" &&
       (["cluster", "namespace"] as const).every(
-        (key) => place[key] === undefined || place[key] === objects.at(-1)?.[key],
+        (key) => place[key] === undefined || place[key] === placeOfGrant(grant)?.[key],
       ),
   );
   if (denied !== null) return { found: bindings.found, gaps: [denied, ...bindings.gaps] };

@@ -14,6 +14,8 @@ export interface Enforced {
   readonly streams: readonly string[];
   /** The cluster asks the bot's webhook, which admits the holders of grants. */
   readonly admitsHolders: boolean;
+  /** The rules for streams were printed before there were recorded shells, or ask a webhook that is off. */
+  readonly refusesRecorded?: boolean;
 }
 
 /** The webhook asks for `create`. */

@@ -1,7 +1,7 @@
 // Parses a grant id and finds the grant, or refuses with a hint on how to list grants.
 
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
-import type { Grant } from "../../../core/records/access.ts";
+import { type Grant, placeOfGrant } from "../../../core/records/access.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Grants } from "./port.ts";
 
@@ -18,9 +18,9 @@ export async function findGrant(grants: Grants, id: RequestId): Promise<Grant | 
 }
 
 /** Formats the hint that tells the holder how to request the same access again. */
-export function formatRegrantHint({ role, objects }: Grant): string {
-  const binding = objects.at(-1);
+export function formatRegrantHint(grant: Grant): string {
+  const place = placeOfGrant(grant);
   const where =
-    binding === undefined ? "" : ` on ${binding.cluster}:${binding.namespace === null ? "" : `${binding.namespace}/`}`;
-  return `For new access: \`/ops grant me ${role}${where} for 1h\``;
+    place === undefined ? "" : ` on ${place.cluster}:${place.namespace === null ? "" : `${place.namespace}/`}`;
+  return `For new access: \`/ops grant me ${grant.role}${where} for 1h\``;
 }

@@ -47,11 +47,14 @@ export async function identifyGrantee(
   wish: GrantWish,
 ): Promise<{ readonly names: ClusterNames; readonly beneficiary: Beneficiary } | Refusal> {
   const { cluster, credential, isSelf } = wish;
+  if (credential === "recorded" && grants.recordedGroup(cluster, wish.role.name) === null)
+    return refuseWithoutImpersonation(cluster);
   const signedIn = grants.clusterNamesOf(person, cluster);
   const user = credential === "binding" ? mappedUser(grants, person) : undefined;
   const names = signedIn ?? (user === undefined ? null : { user, groups: [] });
   if (names === null || names.user === "" || names.user.startsWith("system:"))
     return { ...refuseUnknownUser(grants, person, wish), ...(!isSelf && { byOthers: true }) };
+  if (credential === "recorded") return { names, beneficiary: { ...toPersonRef(person), clusterUser: names.user } };
   if (credential !== "binding") return { names, beneficiary: toPersonRef(person) };
   const others = await grants.othersWithUser(person, { cluster, user: names.user });
   if (isRefusal(others)) return others;
@@ -90,6 +93,14 @@ function mappedUser({ catalogue }: Grants, { link, account }: Person): string | 
   return link === undefined ? catalogue.clusterUsers?.[account.userId] : undefined;
 }
 
+export function refuseWithoutImpersonation(cluster: string): Refusal {
+  const message = `There are no recorded shells on ${cluster}: the bot does not act as people there.`;
+  return {
+    ...refuse("cluster-forbids", message, "The bot's admin must set clusters[].impersonation."),
+    byOthers: true,
+  };
+}
+
 function refuseUnknownUser(grants: Grants, person: Person, { cluster, role, credential, isSelf }: GrantWish): Refusal {
   const { name, account } = person;
   if (credential === "binding" && !grants.hasSignIn)
@@ -104,7 +115,7 @@ function refuseUnknownUser(grants: Grants, person: Person, { cluster, role, cred
       ? withCause("not-signed-in", refuse("not-linked", `You are not signed in, ${result}.`, hint))
       : refuse("not-linked", `${name} is not signed in, ${result}.`, hint);
   const logIn = `${isSelf ? "Type" : `Ask ${name} to type`} \`/ops login\`, then try again.`;
-  if (credential === "binding") return notSignedIn(`so ${whose} user name on ${cluster} is unknown`, logIn);
+  if (credential !== "token") return notSignedIn(`so ${whose} user name on ${cluster} is unknown`, logIn);
   const getSignIn = grants.hasSignIn ? logIn : "This bot has no sign-in. Its admin must configure “identity”.";
   const canBind = role.credentials.includes("binding") && mappedUser(grants, person) !== undefined;
   return notSignedIn(

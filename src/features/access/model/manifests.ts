@@ -3,15 +3,18 @@
 // grants.
 
 import type { JsonObject } from "../../../core/json/json.ts";
+import { approvedGroup } from "../../../core/kube/approved-group.ts";
 import { ruleJson } from "../../../core/kube/rights.ts";
 import type { AccessConfig, RoleConfig } from "../../../core/records/access.ts";
+import { callerRoleOf, isRecordedRole } from "../../../core/records/recorded-access.ts";
+import type { RecordedRole } from "../../../kubernetes/rbac-recorded.ts";
 
 const rbac = "rbac.authorization.k8s.io";
 
 /** Returns one ClusterRole for each catalogue role with its own rules. Only grants bind anybody to them. */
 export function catalogueManifests(access: AccessConfig): readonly JsonObject[] {
   return access.roles.flatMap((role) =>
-    role.rules === null || role.bound.kind === "membership"
+    role.rules === null || role.bound.kind === "membership" || isRecordedRole(role)
       ? []
       : [
           {
@@ -33,9 +36,10 @@ export function grantedRoles(access: AccessConfig): {
   readonly wide: readonly string[];
   readonly accounts: string | null;
 } {
+  const bindable = access.roles.filter((role) => !isRecordedRole(role));
   const roleNames = (kind: "ClusterRole" | "Role", scope: RoleConfig["scope"]) => [
     ...new Set(
-      access.roles.filter((role) => role.bound.kind === kind && role.scope === scope).map((role) => role.bound.name),
+      bindable.filter((role) => role.bound.kind === kind && role.scope === scope).map((role) => role.bound.name),
     ),
   ];
   return {
@@ -44,4 +48,19 @@ export function grantedRoles(access: AccessConfig): {
     wide: roleNames("ClusterRole", "cluster"),
     accounts: access.roles.some((role) => role.credentials.includes("token")) ? access.namespace : null,
   };
+}
+
+/** No grant binds these. The bot's approved group for each is bound to it once. */
+export function recordedRoles({ roles, installation }: AccessConfig): readonly RecordedRole[] {
+  return roles.filter(isRecordedRole).map(({ name, bound, rules }) => ({
+    name,
+    clusterRole: bound.name,
+    group: approvedGroup(callerRoleOf(name), installation),
+    rules: (rules ?? []).map(({ apiGroups, resources, verbs, resourceNames }) => ({
+      apiGroups,
+      resources,
+      verbs,
+      ...(resourceNames.length > 0 && { resourceNames }),
+    })),
+  }));
 }

@@ -20,6 +20,8 @@ export interface Grants {
   clusterNamesOf(person: Person, cluster: string): ClusterNames | null;
   /** Reads with the bot's own rights what the cluster refuses there. A null namespace is the whole cluster. */
   enforcement(cluster: string, namespace: string | null): Promise<Enforced>;
+  /** The group in which the bot opens the shells of a recorded role, or null if it acts as nobody in that cluster. */
+  recordedGroup(cluster: string, role: string): string | null;
   /** Whether people can sign in at all. */
   readonly hasSignIn: boolean;
   /** For a user in `access.clusterUsers`, lists everybody but the holder who maps to it or has signed in as it. */

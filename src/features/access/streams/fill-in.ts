@@ -1,22 +1,23 @@
 // Writes the request for the narrowest grant that serves a kubectl line and that the policy lets the person request.
 
+import { anyShellLine } from "../../../changes/grants/shell-line.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { Grant } from "../../../core/records/access.ts";
 import { type Choice, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { formatDurationArg, minuteMs } from "../../../core/time/duration.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
-import type { Target } from "../../../core/verbs/params.ts";
 import { requireCluster } from "../../../kubernetes/live/live.ts";
 import { fitsButton } from "../../../language/parse/verbatim/parse.ts";
 import { checkPassesEnforcement } from "../model/check-line.ts";
 import { formatGrantScope } from "../model/grant-draft.ts";
+import { mayRequest, offeredLength, refuseByPolicy } from "../model/may-request.ts";
 import { rightsLines } from "../model/rights.ts";
 import { readRunFlag, type StreamLine, spellRunFlag } from "../model/stream-line.ts";
 import { listStreamRights } from "../model/stream-rights.ts";
 import { formatHolderLine } from "./holder-line.ts";
 import type { LocatedLine } from "./locate.ts";
 import { listServingRoles, type ServingRole } from "./narrowest.ts";
+import { listRecordedRoles } from "./recorded.ts";
 
 export interface Offer {
   readonly hint: string;
@@ -27,9 +28,7 @@ export interface Offer {
 
 type OfferPorts = Pick<Ports, "clusters" | "grants" | "policy">;
 
-const offeredMs = 30 * minuteMs;
-const offeredLength = ({ role }: ServingRole): string => formatDurationArg(Math.min(offeredMs, role.maxForMs));
-
+/** A recorded role comes first. Where none serves or may be requested, the other roles are tried. */
 export async function fillInGrant(
   ports: OfferPorts,
   located: LocatedLine,
@@ -37,23 +36,22 @@ export async function fillInGrant(
 ): Promise<Offer | Refusal> {
   const { cluster, namespace, line } = located;
   const enforced = await ports.grants.enforcement(cluster, namespace);
-  const serving = checkPassesEnforcement(line, namespace, enforced) ?? (await findServing(ports, located, context));
-  if (isRefusal(serving)) return serving;
+  const recorded = await listRecordedRoles(ports, located, context.person);
+  const others = checkPassesEnforcement(line, namespace, enforced) ?? (await findServing(ports, located, context));
+  const serving = [recorded, others].flatMap((found) => (isRefusal(found) ? [] : found));
+  if (serving.length === 0 && isRefusal(others)) return isRefusal(recorded) ? recorded : others;
+
   const active = await ports.grants.list({
     states: ["active"],
     beneficiaryUserId: context.person.account.userId,
     limit: 200,
   });
-  const held = active.find((grant) => serving.some((candidate) => isGrantOf(grant, candidate, cluster)));
+  const [held] = serving.flatMap((candidate) => active.filter((grant) => isGrantOf(grant, candidate, cluster)));
   if (held !== undefined) return offerHeld(held, { ...line, namespace });
+
   for (const candidate of serving)
     if (await mayRequest(ports, { ...candidate, cluster }, context)) return offerRequest(candidate, located, context);
-  const names = [...new Set(serving.map(({ role }) => role.name))];
-  return refuse(
-    "denied-by-policy",
-    `The policy does not let you request ${names.join(" or ")} there now.`,
-    `Details: \`/ops can-i grant ${cluster}:${namespace}/ --role ${names[0]}\``,
-  );
+  return refuseByPolicy([...new Set(serving.map(({ role }) => role.name))], located);
 }
 
 const isGrantOf = (grant: Grant, { role, credential, namespace }: ServingRole, cluster: string): boolean =>
@@ -79,20 +77,6 @@ async function findServing({ clusters, grants }: OfferPorts, located: LocatedLin
   };
 }
 
-async function mayRequest(
-  { policy }: OfferPorts,
-  candidate: ServingRole & { readonly cluster: string },
-  context: CommandContext,
-): Promise<boolean> {
-  const { role, credential, cluster, namespace } = candidate;
-  const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
-  const as = credential === role.credentials[0] ? {} : { as: credential };
-  const args = { person: "me", role: role.name, for: offeredLength(candidate), ...as };
-  const question = await policy.simulate({ verb: "grant", target, args, gains: null }, context.person, context);
-  const decision = isRefusal(question) ? question : await policy.decide(question);
-  return decision.kind === "allow" || decision.kind === "approvals";
-}
-
 /** Names what keeps the bot from repeating the line, or returns null. */
 function findObstacle(line: StreamLine): string | null {
   if (line.unsupported !== null) return line.unsupported;
@@ -102,7 +86,13 @@ function findObstacle(line: StreamLine): string | null {
 }
 
 function offerHeld(grant: Grant, line: StreamLine): Offer {
-  const hint = `You already have ${grant.role} in ${grant.where}, so run the line in your own terminal.`;
+  const has = `You already have ${grant.role} in ${grant.where}`;
+  if (grant.credential === "recorded") {
+    const excerpt = findObstacle(line) === null ? formatHolderLine(grant, line) : anyShellLine(grant);
+    return { hint: `${has}, so open a recorded shell in your own terminal.`, choices: [], excerpt };
+  }
+
+  const hint = `${has}, so run the line in your own terminal.`;
   return { hint, choices: [], ...(findObstacle(line) === null && { excerpt: formatHolderLine(grant, line) }) };
 }
 
@@ -110,18 +100,19 @@ function offerRequest(candidate: ServingRole, located: LocatedLine, { reason }: 
   const { role, credential, namespace } = candidate;
   const line = { ...located.line, namespace: namespace === null ? located.namespace : null };
   const obstacle = findObstacle(line);
-  const length = offeredLength(candidate);
+  const length = offeredLength(role);
   const command = [
     `grant me ${role.name} on ${located.cluster}:${namespace === null ? "" : `${namespace}/`} for ${length}`,
     ...(credential === role.credentials[0] ? [] : [`--as ${credential}`]),
     ...(obstacle === null ? [`--run "${spellRunFlag(line)}"`] : []),
     ...(reason ? [`because ${reason.replaceAll("`", "")}`] : []),
   ].join(" ");
+  const isRecorded = credential === "recorded";
   const hint = [
-    `To use kubectl yourself, request ${role.name} (${role.title}): \`/ops ${command}\``,
+    `${isRecorded ? "For a recorded shell" : "To use kubectl yourself"}, request ${role.name} (${role.title}): \`/ops ${command}\``,
     obstacle === null
       ? "Once it is approved, you get the line to run."
-      : `Once it is approved, run your own line. The bot does not repeat it, because it has ${obstacle}.`,
+      : `Once it is approved, run your own line${isRecorded ? " after “countersign ops”" : ""}. The bot does not repeat it, because it has ${obstacle}.`,
     ...(located.notFound === null ? [] : [`${located.notFound} was not found with your rights, so check that name.`]),
   ].join("\n");
   return { hint, choices: [{ label: `Request ${role.name} for ${length}`, command: escapedText(command) }] };

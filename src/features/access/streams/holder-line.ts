@@ -1,15 +1,20 @@
 // Gives the holder of an active grant the kubectl line that they requested it for.
 
-import type { Piece } from "../../../core/messages/message.ts";
+import { anyShellLine } from "../../../changes/grants/shell-line.ts";
+import { code, type Piece } from "../../../core/messages/message.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { Grant } from "../../../core/records/access.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { toRecordedLine } from "../model/recorded/shell-line.ts";
 
 import { formatStreamLine, readRunFlag, type StreamLine } from "../model/stream-line.ts";
 
 export const kubeconfigName = (cluster: string, grant: string): string => `${cluster}-${grant}.kubeconfig`;
 
-export function formatHolderLine({ id, objects, credential }: Grant, line: StreamLine): string {
+export function formatHolderLine(grant: Grant, line: StreamLine): string {
+  const { id, objects, credential } = grant;
+  if (credential === "recorded") return toRecordedLine(grant, line);
+
   const { cluster = "", namespace = null } = objects.at(-1) ?? {};
   return formatStreamLine(line, namespace, credential === "token" ? kubeconfigName(cluster, id) : null);
 }
@@ -25,7 +30,14 @@ export async function usageParts(tx: Tx, grant: Grant): Promise<readonly Piece[]
 
 function lineParts(grant: Grant, typed: string | undefined): readonly Piece[] {
   const line = typed === undefined ? null : readRunFlag(typed);
-  if (line === null || isRefusal(line)) return [];
+  const hasLine = line !== null && !isRefusal(line);
+  if (grant.credential === "recorded")
+    return [
+      { kind: "text", text: ["After ", code("countersign login"), ", run this in your terminal:"] },
+      { kind: "code", text: hasLine ? formatHolderLine(grant, line) : anyShellLine(grant), isVerbatim: true },
+    ];
+
+  if (!hasLine) return [];
   const needsContext = grant.credential === "binding" && line.context === null;
   return [
     {

@@ -7,7 +7,7 @@ import { refusingNamespaces } from "../../../core/kube/refusing-namespaces.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { clusterConfig } from "../../../dispatch/api/plans.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { streamRulesName } from "../../../kubernetes/streams/rules.ts";
+import { recordedShellsAnnotation, streamRulesName } from "../../../kubernetes/streams/rules.ts";
 import type { Enforced } from "../model/enforced.ts";
 
 const nothing: Enforced = { isKnown: true, writes: [], streams: [], admitsHolders: false };
@@ -27,10 +27,13 @@ export async function readEnforced(deps: Deps, clusterName: string, namespace: s
   const [writes, streams] = await Promise.all([read(botObjectName(installation)), read(streamRulesName(installation))]);
   if (isRefusal(writes) || isRefusal(streams)) return unknown;
   const isGranted = (name: string): boolean => namespace === null || name === namespace;
+  const asksWebhook = at(streams, "spec", "paramRef") !== undefined;
+  const knowsRecorded = at(streams, "metadata", "annotations", recordedShellsAnnotation) === "true";
   return {
     isKnown: true,
     writes: refusingNamespaces(writes).filter(isGranted),
     streams: refusingNamespaces(streams).filter(isGranted),
-    admitsHolders: http.admissionWebhook && at(streams, "spec", "paramRef") !== undefined,
+    admitsHolders: http.admissionWebhook && asksWebhook,
+    refusesRecorded: !knowsRecorded || (asksWebhook && !http.admissionWebhook),
   };
 }

@@ -1,0 +1,9 @@
+// What features may use to confirm that a person holds a grant for recorded shells.
+
+export {
+  findRecordedGrant,
+  isOtherCluster,
+  type RecordedGrant,
+  readRecordedGrant,
+  type WantedShell,
+} from "../admission/recorded-grants.ts";
