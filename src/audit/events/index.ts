@@ -17,6 +17,7 @@ import { passkeyEvents } from "./of-passkeys.ts";
 import { pullRequestEvents } from "./of-pull-requests.ts";
 import { requestEvents } from "./of-requests.ts";
 import { runEvents } from "./of-runs.ts";
+import { shellStartEvents } from "./of-shell-starts.ts";
 import { subscriptionEvents } from "./of-subscriptions.ts";
 import { terminationEvents } from "./of-terminations.ts";
 import { undoEvents } from "./of-undos.ts";
@@ -41,6 +42,7 @@ export const eventKinds: Readonly<Record<AuditCode, EventKind>> = {
   ...approverEvents,
   ...executionEvents,
   ...outputEvents,
+  ...shellStartEvents,
   ...grantEvents,
   ...accessReviewEvents,
   ...windowEvents,

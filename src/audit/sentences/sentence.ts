@@ -13,6 +13,7 @@ import { outputSentences } from "./of-outputs.ts";
 import { peopleSentences } from "./of-people.ts";
 import { requestSentences } from "./of-requests.ts";
 import { runSentences } from "./of-runs.ts";
+import { shellStartSentences } from "./of-shell-starts.ts";
 import { subscriptionSentences } from "./of-subscriptions.ts";
 import { terminationSentences } from "./of-terminations.ts";
 import { undoSentences } from "./of-undos.ts";
@@ -29,6 +30,7 @@ const templates: Readonly<Record<AuditCode, SentenceTemplate>> = {
   ...undoSentences,
   ...terminationSentences,
   ...requestSentences,
+  ...shellStartSentences,
   ...executionSentences,
   ...outputSentences,
   ...peopleSentences,

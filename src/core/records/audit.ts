@@ -91,6 +91,8 @@ export const auditCodes = {
   "grant.activated": "Access for a time is active, read back in the cluster.",
   "grant.extended": "Access for a time lasts longer, by an approved request.",
   "grant.handed-over": "Credentials of a grant are handed to its holder; they themselves are recorded nowhere.",
+  "shell.confirmed": "The holder of a grant typed the code that a terminal showed. The code is recorded nowhere.",
+  "shell.opened": "A recorded shell is to be opened: recorded before the call to the cluster.",
   "stream.admitted":
     "A stream into a pod was reported to the admission webhook, which allowed it. The webhook can't know its caller, so this does not prove that the stream was opened. Its content is recorded nowhere.",
   "grant.ending": "A grant is to be taken away: recorded before the first call.",

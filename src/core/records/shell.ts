@@ -42,6 +42,8 @@ export interface Shell {
   readonly clusterUser: string;
   readonly target: ShellTarget;
   readonly createdAt: number;
+  /** Only while it is `waiting`. The code itself is stored nowhere. */
+  readonly code?: { readonly sha256: string; readonly until: number; readonly wrongTries: number };
   /** The replica with the terminal's connection renews this. Once it has passed, that replica counts as dead. */
   readonly leaseUntil: number;
   readonly openedAt: number | null;

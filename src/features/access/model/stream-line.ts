@@ -39,8 +39,14 @@ export function readStreamLine(typed: string): StreamLine | null {
   const text = typed.trim().replace(/^(?:(?:\$|\/[\w-]+|kubectl|kc?|oc) +)+/i, "");
   const ending = endingPattern.exec(text)?.[0] ?? "";
   const scanned = scanShellLine(text.slice(0, text.length - ending.length));
-  if (isRefusal(scanned)) return null;
-  const { words, shellSyntax } = scanned;
+  return isRefusal(scanned) ? null : readStreamWords(scanned.words, { ending, shellSyntax: scanned.shellSyntax });
+}
+
+/** For a line that a shell has split already, without its program. */
+export function readStreamWords(
+  words: readonly string[],
+  { ending = "", shellSyntax = null }: { readonly ending?: string; readonly shellSyntax?: string | null } = {},
+): StreamLine | null {
   const dashesAt = words.includes("--") ? words.indexOf("--") : words.length;
   const { place, flags, others, unknown } = sortWords(words.slice(0, dashesAt));
   const [first = "", ...operands] = others;
