@@ -29,6 +29,7 @@ import { http, operations } from "./sections/operations.ts";
 import { policy } from "./sections/policy.ts";
 import { prices } from "./sections/prices.ts";
 import { promotion } from "./sections/promotion.ts";
+import { recordings } from "./sections/recordings.ts";
 import { reports } from "./sections/reports.ts";
 import { retention } from "./sections/retention.ts";
 import { runbooks, schedules } from "./sections/runbooks/runbooks.ts";
@@ -79,6 +80,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
     checkpoints: s.file("A directory outside the data directory, for every signed checkpoint."),
   }),
   retention,
+  recordings,
   limits,
   jobs,
   http,

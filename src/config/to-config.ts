@@ -23,6 +23,7 @@ import { onCallConfig } from "./sections/on-call.ts";
 import { operationsConfig } from "./sections/operations.ts";
 import { toPolicy } from "./sections/policy.ts";
 import { pricesConfig } from "./sections/prices.ts";
+import { recordingsConfig } from "./sections/recordings.ts";
 import { reportConfigs } from "./sections/reports.ts";
 import { retentionConfig } from "./sections/retention.ts";
 import { toRunbook } from "./sections/runbooks/runbooks.ts";
@@ -89,6 +90,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     schedules: parsed.schedules ?? null,
     database: databaseConfig(parsed.database),
     retention: retentionConfig(parsed.retention),
+    recordings: recordingsConfig(parsed.recordings, retentionConfig(parsed.retention)),
     jobs: jobsConfig(parsed.jobs),
     operations: operationsConfig(parsed.operations),
     identity: identity === undefined ? null : identityConfig(identity, claims),

@@ -132,14 +132,8 @@ type Encoding = "base64" | "hex";
  * `aad` is the associated data: the result decrypts only with the same value. An output can have megabytes, so each
  * copy of it is freed at once.
  */
-function encrypt(aad: string, text: string, { key, random }: Encryptor, encoding: Encoding = "base64"): string {
-  const nonce = random(nonceBytes);
-  const cipher = createCipheriv("aes-256-gcm", key, nonce, { authTagLength: tagBytes });
-  cipher.setAAD(Buffer.from(aad));
-  const encrypted = cipher.update(text, "utf8");
-  const bytes = Buffer.concat([nonce, encrypted, cipher.final(), cipher.getAuthTag()]);
-  free(encrypted);
-  return toText(bytes, encoding);
+function encrypt(aad: string, text: string, encryptor: Encryptor, encoding: Encoding = "base64"): string {
+  return toText(encryptBytes(aad, text, encryptor), encoding);
 }
 
 /** Uses hexadecimal, so that a search of a dump for token prefixes never matches by chance. */
@@ -154,6 +148,12 @@ export function decryptHex(aad: string, sealed: string, key: Uint8Array): string
 /** Returns null if the associated data or the key does not match. */
 export function decrypt(aad: string, sealed: string, key: Uint8Array, encoding: Encoding = "base64"): string | null {
   const bytes = Buffer.from(sealed, encoding);
+  const plain = decryptBytes(aad, bytes, key);
+  free(bytes);
+  return plain === null ? null : toText(plain, "utf8");
+}
+
+export function decryptBytes(aad: string, bytes: Uint8Array, key: Uint8Array): Buffer | null {
   const end = bytes.length - tagBytes;
   if (end < nonceBytes) return null;
   const decipher = createDecipheriv("aes-256-gcm", key, bytes.subarray(0, nonceBytes), { authTagLength: tagBytes });
@@ -163,10 +163,20 @@ export function decrypt(aad: string, sealed: string, key: Uint8Array, encoding: 
     // GCM returns all of the text here, and `final` only checks the tag.
     const plain = decipher.update(bytes.subarray(nonceBytes, end));
     decipher.final();
-    return toText(plain, "utf8");
+    return plain;
   } catch {
     return null;
-  } finally {
-    free(bytes);
   }
+}
+
+/** Returns the nonce, the ciphertext and the tag. Text is encrypted as UTF-8. */
+export function encryptBytes(aad: string, plain: Uint8Array | string, { key, random }: Encryptor): Buffer {
+  const nonce = random(nonceBytes);
+  const cipher = createCipheriv("aes-256-gcm", key, nonce, { authTagLength: tagBytes });
+  cipher.setAAD(Buffer.from(aad));
+
+  const encrypted = typeof plain === "string" ? cipher.update(plain, "utf8") : cipher.update(plain);
+  const whole = Buffer.concat([nonce, encrypted, cipher.final(), cipher.getAuthTag()]);
+  free(encrypted);
+  return whole;
 }

@@ -9,8 +9,8 @@ import { readFreeBytes } from "./faults.ts";
 import { loadStoreKey, type Send } from "./key-fingerprint.ts";
 import { migrate, readApplied, requireKnownMigrations } from "./migrate.ts";
 import { migrations } from "./migrations/index.ts";
-import { minFreeBytes, upgradeBytes } from "./room.ts";
-import { createStore, type StoreOptions } from "./store-on.ts";
+import { hasRoomForRecordings, minFreeBytes, upgradeBytes } from "./room.ts";
+import { type Backend, createStore, type StoreOptions } from "./store-on.ts";
 import { WorkerClient } from "./worker-client.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
 import { Writer } from "./writer.ts";
@@ -66,7 +66,17 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
     const database = createDatabase((statement) => runRead(worker, statement));
     const writer = new Writer(worker);
     const overwrite = (): Promise<void> => writer.overwrite();
-    return createStore({ writer, database, sealer, exclusive: true, overwrite, close: () => worker.close() }, options);
+    const room = { directory, minFreeBytes: options.minFreeBytes ?? minFreeBytes };
+    const backend: Backend = {
+      writer,
+      database,
+      sealer,
+      exclusive: true,
+      overwrite,
+      hasRoomForRecordings: () => hasRoomForRecordings(room, (statement) => runRead(worker, statement)),
+      close: () => worker.close(),
+    };
+    return createStore(backend, options);
   } catch (error) {
     await worker.close();
     throw error;

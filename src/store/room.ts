@@ -1,6 +1,8 @@
 // Says whether the disk has the room that the SQLite store needs to be opened for writing.
 import { statSync } from "node:fs";
+import { statfs } from "node:fs/promises";
 import { join } from "node:path";
+import type { RunStatement } from "./dialect.ts";
 import { checkFreeSpace, readFreeBytes } from "./faults.ts";
 import { migrations } from "./migrations/index.ts";
 import { countMigrations, hasStore } from "./offline.ts";
@@ -19,6 +21,20 @@ export function checkRoom(directory: string, freeBytesOf = readFreeBytes): strin
 
   const lacksForUpgrade = checkFreeSpace(space, { minFreeBytes: upgradeBytes(directory), directory });
   return lacksForUpgrade !== null && countMigrations(directory) < migrations.length ? lacksForUpgrade : null;
+}
+
+const freePagesSql = "SELECT freelist_count * page_size AS bytes FROM pragma_freelist_count, pragma_page_size";
+
+/** Recordings stop at four times the room that writes need. The file never shrinks, so its free pages count for half of that. */
+export async function hasRoomForRecordings(
+  settings: { readonly directory: string; readonly minFreeBytes: number },
+  read: RunStatement,
+): Promise<boolean> {
+  const { bavail, bsize } = await statfs(settings.directory);
+  const { rows } = await read({ sql: freePagesSql, params: [] });
+
+  const onDisk = bavail * bsize;
+  return onDisk >= 2 * settings.minFreeBytes && onDisk + Number(rows[0]?.bytes) >= 4 * settings.minFreeBytes;
 }
 
 /** A migration may rewrite every table. */

@@ -33,6 +33,7 @@ import { createOutboxStore, dropEdits, putMessages, sentReader } from "./outbox.
 import { outputOperations, outputReads } from "./outputs.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
+import { recordingOperations, recordingReads } from "./recordings.ts";
 import { refreshTokenOperations } from "./refresh-tokens.ts";
 import { insertRequest, readRequestIn, replaceRequest, requestReader, requestSearches } from "./requests.ts";
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
@@ -80,6 +81,8 @@ export interface Backend {
   readonly exclusive: boolean;
   /** See `Store.overwrite`. */
   overwrite(): Promise<void>;
+  /** Absent where the disk can't be seen. */
+  readonly hasRoomForRecordings?: () => Promise<boolean>;
   /** Called after pending transactions have ended. */
   close(): Promise<void>;
 }
@@ -133,6 +136,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     outputs: outputReads(database, sealer.key),
     savedRows: savedRowReads(database, sealer.key),
     shells: shellReads(backend),
+    recordings: recordingReads(backend),
     reviews: reviewReads(database),
     checks: { get: (id) => readCheckMemory(database, id) },
     quality: { get: (id) => readQualityHistory(database, id) },
@@ -227,6 +231,7 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
     outputs: outputOperations(transaction, context),
     savedRows: savedRowOperations(transaction, context),
     shells: shellOperations(transaction),
+    recordings: recordingOperations(transaction, context, () => clock.now()),
     checks: { put: (memory) => putCheckMemory(transaction, memory) },
     quality: {
       get: (id) => readQualityHistory(transaction.database, id),

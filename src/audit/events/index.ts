@@ -15,6 +15,7 @@ import { outputEvents } from "./of-outputs.ts";
 import { outsideChangeEvents } from "./of-outside-changes.ts";
 import { passkeyEvents } from "./of-passkeys.ts";
 import { pullRequestEvents } from "./of-pull-requests.ts";
+import { recordingEvents } from "./of-recordings.ts";
 import { requestEvents } from "./of-requests.ts";
 import { runEvents } from "./of-runs.ts";
 import { shellStartEvents } from "./of-shell-starts.ts";
@@ -43,6 +44,7 @@ export const eventKinds: Readonly<Record<AuditCode, EventKind>> = {
   ...executionEvents,
   ...outputEvents,
   ...shellStartEvents,
+  ...recordingEvents,
   ...grantEvents,
   ...accessReviewEvents,
   ...windowEvents,

@@ -11,6 +11,7 @@ import { executionSentences } from "./of-executions.ts";
 import { incidentSentences } from "./of-incidents.ts";
 import { outputSentences } from "./of-outputs.ts";
 import { peopleSentences } from "./of-people.ts";
+import { recordingSentences } from "./of-recordings.ts";
 import { requestSentences } from "./of-requests.ts";
 import { runSentences } from "./of-runs.ts";
 import { shellStartSentences } from "./of-shell-starts.ts";
@@ -33,6 +34,7 @@ const templates: Readonly<Record<AuditCode, SentenceTemplate>> = {
   ...shellStartSentences,
   ...executionSentences,
   ...outputSentences,
+  ...recordingSentences,
   ...peopleSentences,
   ...accessReviewSentences,
 };

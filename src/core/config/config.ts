@@ -73,6 +73,7 @@ export interface Config {
   };
   /** null: everything is kept for ever. */
   readonly retention: RetentionConfig | null;
+  readonly recordings: RecordingsConfig;
   readonly dataDirectory: string;
   readonly database: DatabaseConfig;
   readonly limits: {
@@ -113,6 +114,15 @@ export interface RetentionConfig {
   readonly recordsMs: number | null;
   /** The directory that receives a copy before data is pruned. null: no copies. */
   readonly archive: string | null;
+}
+
+export interface RecordingsConfig {
+  /** Counted from the end of a shell. */
+  readonly keepForMs: number;
+  /** The most output of one shell. */
+  readonly outputMegabytes: number;
+  /** The most that all recordings take in the database. */
+  readonly totalMegabytes: number;
 }
 
 /** The concurrency of background jobs, and the queue that replicas share. */

@@ -36,17 +36,20 @@ export interface RecordingReads {
   list(filter: RecordingFilter): Promise<readonly Recording[]>;
   /** What all recordings take in the database. */
   storedBytes(): Promise<number>;
+  /** False while the disk's last room must stay free for other writes. A database server's disk can't be seen. */
+  hasDiskRoom(): Promise<boolean>;
   /** null if the chunk is missing, or was changed, moved or encrypted with another key. */
   chunk(shell: string, position: number): Promise<Buffer | null>;
 }
 
 export interface RecordingWrites extends Pick<RecordingReads, "get"> {
   /**
-   * Encrypts and stores the chunk. Position 0 begins the recording. Returns false and stores nothing unless the
-   * recording is open and this is its next position.
+   * Encrypts and stores at most one chunk for each shell. Position 0 begins a recording. Returns the shells whose chunk
+   * was refused, because the recording is not open or has another next position.
    */
-  append(chunk: RecordingChunk): Promise<boolean>;
+  append(chunks: readonly RecordingChunk[]): Promise<readonly string[]>;
+  /** Creates a recording without chunks if there is none. */
   setState(id: string, state: "closed" | "erased"): Promise<void>;
-  /** Deletes up to `limit` of the last chunks, and with the first one the recording. Returns whether any are left. */
-  deleteChunks(id: string, limit: number): Promise<boolean>;
+  /** Deletes chunks of about this size together. If none is left, it deletes the recording and returns false. */
+  deleteChunks(id: string, maxBytes: number): Promise<boolean>;
 }

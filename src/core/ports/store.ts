@@ -21,7 +21,7 @@ import type { ExpiringReads, ExpiringWrites } from "./outputs.ts";
 import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } from "./pruning.ts";
 import type { TableReads, TableWrites } from "./rows.ts";
 import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
-import type { ShellReads, ShellWrites } from "./shells.ts";
+import type { RecordingReads, RecordingWrites, ShellReads, ShellWrites } from "./shells.ts";
 import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
 import type { CookieCipher, WebSessionReads, WebSessionWrites } from "./web-sessions.ts";
 
@@ -49,6 +49,7 @@ export interface Store extends TableReads, ExpiringReads {
   readonly grants: GrantReads;
   readonly grantTokens: GrantTokenReads;
   readonly shells: ShellReads;
+  readonly recordings: RecordingReads;
   readonly reviews: ReviewReads;
   readonly runs: RunReads;
   readonly incidents: IncidentReads;
@@ -136,6 +137,7 @@ export interface Tx extends TableWrites, ExpiringWrites {
   };
   readonly grantTokens: GrantTokenReads & GrantTokenWrites;
   readonly shells: ShellWrites;
+  readonly recordings: RecordingWrites;
   readonly reviews: ReviewReads & {
     insert(review: Review): Promise<void>;
     /** Compare-and-set on `revision`. Stores `next`, whose revision is one higher, and returns true. Otherwise changes nothing and returns false. */

@@ -95,6 +95,9 @@ export const auditCodes = {
   "shell.opened": "A recorded shell is to be opened: recorded before the call to the cluster.",
   "stream.admitted":
     "A stream into a pod was reported to the admission webhook, which allowed it. The webhook can't know its caller, so this does not prove that the stream was opened. Its content is recorded nowhere.",
+  "shell.ended": "A recorded shell is over: why, and the size and SHA-256 of its recording.",
+  "recording.handed-over": "The recording of a shell matches its hash, and is about to be sent to a person.",
+  "recording.erased": "The time of a recording is over, and it is about to be deleted.",
   "grant.ending": "A grant is to be taken away: recorded before the first call.",
   "grant.ended": "A grant was read back as gone.",
   "setting.changed": "A setting of the bot changed, such as halt.",

@@ -28,11 +28,13 @@ export function numberPlaceholders(sql: string): string {
   });
 }
 
-/** pg_type.oid of int8, int2 and int4: read as numbers; everything else stays the text that it is. */
+/** pg_type.oid of int8, int2 and int4: read as numbers. Everything else but bytes stays the text that it is. */
 const numberTypes: ReadonlySet<number> = new Set([20, 21, 23]);
+const byteaType = 17;
 
 /** Throws for a number that a double cannot hold exactly. */
-export function typeParser(type: number): (text: string) => string | number {
+export function typeParser(type: number): (text: string) => string | number | Uint8Array {
+  if (type === byteaType) return toBytes;
   return numberTypes.has(type) ? exactNumber : (text) => text;
 }
 
@@ -41,3 +43,6 @@ function exactNumber(text: string): number {
   if (!Number.isSafeInteger(value)) throw new Error(`the database gave ${text}, which is too large a number`);
   return value;
 }
+
+/** Each session sets `bytea_output` to `hex`. */
+const toBytes = (text: string): Uint8Array => Buffer.from(text.slice("\\x".length), "hex");

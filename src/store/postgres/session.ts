@@ -44,7 +44,7 @@ export async function beginSession(
 ): Promise<void> {
   const deadlines = {
     text: `SELECT set_config('statement_timeout', $1, false), set_config('lock_timeout', $2, false),
-      set_config('idle_in_transaction_session_timeout', $3, false)`,
+      set_config('idle_in_transaction_session_timeout', $3, false), set_config('bytea_output', 'hex', false)`,
     values: [answerWithinMs, lockWithinMs, idleWithinMs].map(String),
     // A pooler accepts the connection itself, and makes the first statement wait for a server connection.
     query_timeout: connectWithinMs,

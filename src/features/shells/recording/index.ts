@@ -1,0 +1,6 @@
+// What the rest of the feature uses of recordings.
+
+export type { ShellEnd } from "./close.ts";
+export { type Recorder, startRecording } from "./recorder.ts";
+export { checkRecordingRoom } from "./room.ts";
+export { keepRecordings, resetShells } from "./upkeep.ts";

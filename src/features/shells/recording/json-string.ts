@@ -1,0 +1,82 @@
+// Writes a terminal's bytes as the content of a JSON string. It works on bytes, because decoding binary output and
+// passing it to JSON.stringify takes several times as long.
+
+/** `\u001b` */
+export const maxBytesPerByte = 6;
+
+/** What JSON needs for each ASCII character; null if it stays as it is. */
+const escapes: readonly (Uint8Array | null)[] = Array.from({ length: 0x80 }, (_, code) => {
+  const written = JSON.stringify(String.fromCharCode(code)).slice(1, -1);
+  return written.length === 1 ? null : Buffer.from(written);
+});
+const isPlain = Uint8Array.from({ length: 0x100 }, (_, code) => (escapes[code] === null ? 1 : 0));
+const replacement: Uint8Array = Buffer.from("\ufffd");
+
+export interface Written {
+  /** Where the written text ends in the target. */
+  readonly end: number;
+  /** How many bytes were used. The rest is the start of a character. */
+  readonly used: number;
+}
+
+/** Invalid UTF-8 becomes U+FFFD, as in a `TextDecoder`. The target needs room for `maxBytesPerByte` for each byte. */
+export function writeJsonString(bytes: Uint8Array, target: Uint8Array, start: number): Written {
+  let end = start;
+  let used = 0;
+
+  while (used < bytes.length) {
+    const byte = bytes[used] ?? 0;
+    if (isPlain[byte] === 1) {
+      target[end++] = byte;
+      used += 1;
+      continue;
+    }
+
+    const length = byte < 0x80 ? 1 : validLength(bytes, used);
+    const isWhole = length === characterLength(byte);
+    if (!isWhole && length > 0 && used + length === bytes.length) break;
+
+    if (byte < 0x80 || !isWhole) end = copy(byte < 0x80 ? escapes[byte] : replacement, target, end);
+    else for (let index = 0; index < length; index += 1) target[end++] = bytes[used + index] ?? 0;
+    used += Math.max(length, 1);
+  }
+
+  return { end, used };
+}
+
+/** `set` costs more than this loop for so few bytes. */
+function copy(source: Uint8Array | null | undefined, target: Uint8Array, start: number): number {
+  if (!source) return start;
+
+  for (let index = 0; index < source.length; index += 1) target[start + index] = source[index] ?? 0;
+  return start + source.length;
+}
+
+/** The length of the character that begins with this byte; -1 if none does. */
+function characterLength(first: number): number {
+  if (first < 0x80) return 1;
+  if (first < 0xc2 || first > 0xf4) return -1;
+  if (first < 0xe0) return 2;
+  return first < 0xf0 ? 3 : 4;
+}
+
+/** How many bytes from `start` on belong to one character (Unicode, table 3-7). */
+function validLength(bytes: Uint8Array, start: number): number {
+  const first = bytes[start] ?? 0;
+  const wanted = characterLength(first);
+  if (wanted < 0) return 0;
+  if (!isSecondByte(first, bytes[start + 1] ?? 0)) return 1;
+
+  let length = 2;
+  while (length < wanted && ((bytes[start + length] ?? 0) & 0xc0) === 0x80) length += 1;
+  return length;
+}
+
+/** The narrower ranges exclude overlong forms, surrogates, and what lies beyond U+10FFFF. */
+function isSecondByte(first: number, second: number): boolean {
+  if (first === 0xe0) return second >= 0xa0 && second <= 0xbf;
+  if (first === 0xed) return second >= 0x80 && second <= 0x9f;
+  if (first === 0xf0) return second >= 0x90 && second <= 0xbf;
+  if (first === 0xf4) return second >= 0x80 && second <= 0x8f;
+  return second >= 0x80 && second <= 0xbf;
+}
