@@ -1,6 +1,7 @@
 // Assembles dispatch: the handlers for Slack input and for jobs, and the work at start-up and shutdown.
 
 import type { HandedOver } from "../changes/grants/hand-over.ts";
+import type { Download } from "../core/http/route.ts";
 import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
 import type { JobHandler, JobHandlers, JobWaitReason } from "../core/ports/jobs.ts";
@@ -9,6 +10,7 @@ import type { Job } from "../core/ports/store.ts";
 import { allJobKinds, type JobKind } from "../core/ports/stored-jobs.ts";
 import type { Origin, Reply, Surface, VoteInput } from "../core/ports/surface.ts";
 import type { OutboxListener, SentMessage } from "../core/records/outbox.ts";
+import type { WatchableRecording } from "../core/records/recording.ts";
 import type { StepUpProof } from "../core/records/request.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
@@ -65,6 +67,8 @@ import { handOverKubeconfig } from "../features/access/hand-over.ts";
 import { makeForms } from "../features/forms/port.ts";
 import { handleForm } from "../features/forms/submit.ts";
 import { incidentHomeParts } from "../features/incidents/record/home.ts";
+import { findRecording } from "../features/shells/recording/access.ts";
+import { handOverRecording } from "../features/shells/recording/hand-over.ts";
 import { handle } from "../language/handle-line.ts";
 import { cachingParser } from "../language/parse/parse-cache.ts";
 import { actionPorts } from "./ports.ts";
@@ -87,6 +91,10 @@ export interface Dispatch {
   castVote(input: VoteInput, proof: StepUpProof): Promise<Reply>;
   /** Gives a token grant's kubeconfig to its holder, once. Used by the page that first asks for the sign-in. */
   handOverKubeconfig(grant: RequestId, toUserId: string): Promise<HandedOver | Refusal>;
+  /** Refuses unless that person could fetch the shell's recording now. */
+  findRecording(shell: string, userId: string): Promise<WatchableRecording | Refusal>;
+  /** Used by the pages that first use up a fresh proof of that person. */
+  handOverRecording(shell: string, toUserId: string): Promise<Download | Refusal>;
 }
 
 const readFlushMs = 60_000;
@@ -134,12 +142,9 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
           ? { kind: "refusal", refusal: voter }
           : replyToSignInAgain(deps, voter, await vote(deps, voter, input, proof));
       }),
-    async handOverKubeconfig(grant, toUserId) {
-      return guard(deps, async () => {
-        const to = await deps.people.person(toUserId);
-        return isRefusal(to) ? to : handOverKubeconfig(deps, grant, to);
-      });
-    },
+    handOverKubeconfig: (grant, toUserId) => forPerson(deps, toUserId, (to) => handOverKubeconfig(deps, grant, to)),
+    findRecording: (shell, userId) => forPerson(deps, userId, (person) => findRecording(deps, person, shell)),
+    handOverRecording: (shell, toUserId) => forPerson(deps, toUserId, (to) => handOverRecording(deps, shell, to)),
     async start() {
       await adoptOrphans(deps);
       for (const feature of deps.features) await feature.start?.(deps);
@@ -158,6 +163,13 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
       await commandDeps.reads.flush();
     },
   };
+}
+
+function forPerson<T>(deps: Deps, userId: string, work: (person: Person) => Promise<T>): Promise<T | Refusal> {
+  return guard(deps, async () => {
+    const person = await deps.people.person(userId);
+    return isRefusal(person) ? person : work(person);
+  });
 }
 
 function withPorts(rest: Omit<CommandDeps, "portsFor">): CommandDeps {

@@ -16,6 +16,7 @@ import { handOverPurpose } from "../dispatch/sign-in/hand-over.ts";
 import { identityPort } from "../dispatch/sign-in/identity.ts";
 import { linkPurpose } from "../dispatch/sign-in/link.ts";
 import { stepUpOffer } from "../dispatch/sign-in/offer.ts";
+import { recordingPurpose } from "../dispatch/sign-in/recording.ts";
 import { type RenewalsDeps, startRenewals } from "../dispatch/sign-in/renewals.ts";
 import { votePurpose } from "../dispatch/sign-in/vote.ts";
 import type { CompanySignIn } from "../dispatch/web/deps.ts";
@@ -102,6 +103,7 @@ export async function openIdentity(
     link: linkPurpose(signIns),
     vote: votePurpose(signIns),
     "hand-over": handOverPurpose(signIns),
+    recording: recordingPurpose(signIns),
     enrolment: enrolmentPurpose(signIns),
   });
   const provider = providers.company;

@@ -117,7 +117,7 @@ The old file is kept as ${oldFile}. Start the bot with ${name} from now on. Ever
 }
 
 function tableText(tables: readonly StoredTable[]): string {
-  const counted = tables.map((table) => ({ name: table.name, rows: [...table.rows()].length }));
+  const counted = tables.map((table) => ({ name: table.name, rows: table.count() }));
   const width = Math.max(...counted.map(({ name }) => name.length));
   return counted.map(({ name, rows }) => `  ${name.padEnd(width)}  ${rows}\n`).join("");
 }

@@ -26,6 +26,7 @@ export const jobIdParts = (id: string): readonly string[] => id.split(":").slice
 const letters = "0123456789abcdefghjkmnpqrstvwxyz";
 const requestIdPattern = /^r-[0-9abcdefghjkmnpqrstvwxyz]{7}$/;
 const delegationIdPattern = /^d-[0-9abcdefghjkmnpqrstvwxyz]{7}$/;
+const shellIdPattern = /^sh-[0-9abcdefghjkmnpqrstvwxyz]{7}$/;
 
 /** Random bytes from a source of cryptographic quality. */
 export type RandomBytes = (count: number) => Uint8Array;
@@ -60,9 +61,15 @@ export function parseDelegationId(text: string): DelegationId | null {
   return delegationIdPattern.test(id) ? (id as DelegationId) : null;
 }
 
-function normalizeTypedId(text: string, letter: "r" | "d"): string {
+/** Like `parseRequestId`, for a shell's id. */
+export function parseShellId(text: string): string | null {
+  const id = `sh-${normalizeTypedId(text, "sh")}`;
+  return shellIdPattern.test(id) ? id : null;
+}
+
+function normalizeTypedId(text: string, prefix: "r" | "d" | "sh"): string {
   const lower = text.trim().toLowerCase();
-  const body = lower.startsWith(`${letter}-`) ? lower.slice(2) : lower;
+  const body = lower.startsWith(`${prefix}-`) ? lower.slice(prefix.length + 1) : lower;
   return body.replaceAll("o", "0").replaceAll("i", "1").replaceAll("l", "1");
 }
 

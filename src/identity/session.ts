@@ -107,6 +107,7 @@ const ownSignInHints = {
   link: "To link your own account, type in Slack: `/ops login`",
   vote: "To approve something yourself, open its card in Slack.",
   "hand-over": "To see your own grants, type in Slack: `/ops grants me`",
+  recording: "To see the recordings that you may watch, type in Slack: `/ops recordings`",
   enrolment: "To add a passkey of your own, type in Slack: `/ops passkey add`",
 } as const satisfies Record<SignInPurpose["kind"], string>;
 

@@ -10,6 +10,8 @@ export function formatNewLinkHint(purpose: SignInPurpose): string {
       return `For a new link, approve ${purpose.input.request} again on its card in Slack.`;
     case "hand-over":
       return `For a new link, type in Slack: \`/ops kubeconfig ${purpose.grant}\``;
+    case "recording":
+      return `For a new link, type in Slack: \`/ops recording ${purpose.shell}\``;
     case "enrolment":
       return "For a new link, type in Slack: `/ops passkey add`";
   }
@@ -24,6 +26,8 @@ export function formatSignInResultHint(purpose: SignInPurpose): string {
       return `To see the result, type in Slack: \`/ops request ${purpose.input.request}\``;
     case "hand-over":
       return `To see where it stands, type in Slack: \`/ops kubeconfig ${purpose.grant}\``;
+    case "recording":
+      return `To download it again, type in Slack: \`/ops recording ${purpose.shell}\``;
     case "enrolment":
       return "If you have made no passkey yet, type in Slack: `/ops passkey add`";
   }

@@ -145,6 +145,7 @@ export interface StoredTable {
   /** The columns of the primary key: the order in which rows are read. */
   readonly keys: readonly string[];
   rows(): Iterable<Row>;
+  count(): number;
 }
 
 /** Every table but the list of migrations; those that others refer to come first. */
@@ -180,6 +181,7 @@ function readTable(database: DatabaseSync, name: string): StoredTable {
     name,
     columns,
     keys,
+    count: () => Number(database.prepare(`SELECT COUNT(*) AS count FROM ${name}`).get()?.count),
     *rows() {
       for (const row of database.prepare(`SELECT ${list} FROM ${name} ORDER BY ${order}`).iterate()) yield row as Row;
     },

@@ -29,6 +29,7 @@ import {
 import { cachedRowRules } from "./cached-rows.ts";
 import { incidentRules } from "./incidents.ts";
 import { leftoverRules } from "./leftovers.ts";
+import { recordingRules } from "./recordings.ts";
 
 /** Opens an empty store that is closed and removed after the test. */
 export type OpenForTest = (t: TestContext, clock: ManualClock) => Promise<Store>;
@@ -43,6 +44,7 @@ export function storeContract(name: string, open: OpenForTest): void {
   leftoverRules(rule);
   cachedRowRules(rule);
   incidentRules(rule);
+  recordingRules(rule);
 
   rule("digests of checks are bounded in number and age, and people's never push out an account's", async (store) => {
     const memory = { id: "report", reader: "account", at: now, findings: { health: [["a", "", 1, 2]] } } as const;

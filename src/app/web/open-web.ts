@@ -28,7 +28,7 @@ interface WebParts {
 }
 
 export function webRoutes({ config, dispatch, surface, signIn }: WebParts): readonly Route[] {
-  const { handling, handOverKubeconfig } = dispatch;
+  const { handling, handOverKubeconfig, handOverRecording } = dispatch;
   const { deps } = handling;
   const site = makeSite({ ...deps, config, webAuthn, signIn });
   const guard = makeGuard(site);
@@ -36,6 +36,7 @@ export function webRoutes({ config, dispatch, surface, signIn }: WebParts): read
     surface,
     handling,
     handOverKubeconfig,
+    handOverRecording,
     config: deps.config,
     askToConfirm: (visitor, asked) => askToConfirm(site, visitor, asked),
   });

@@ -6,6 +6,7 @@ import { minuteMs } from "../../core/time/duration.ts";
 import type { SignInFlow } from "../../dispatch/sign-in/flow.ts";
 import { signInPaths } from "../../dispatch/sign-in/flow-context.ts";
 import { type Cookie, isFromOwnPage, makeCookie } from "./cookie.ts";
+import { downloadResponse } from "./download.ts";
 import { page, redirectTo, withSlashCommand } from "./page.ts";
 
 export interface SignInPages {
@@ -103,7 +104,9 @@ async function agree({ flow, baseUrl }: SignInPages, cookie: Cookie, request: We
   const token = isFromOwnPage(request, baseUrl) ? new URLSearchParams(request.body).get("token") : null;
   const done = await flow.agree(cookie.read(request), token);
   if (isRefusal(done)) return refusalPage(done);
-  return page(200, done, { "set-cookie": cookie.clear() });
+
+  const headers = { "set-cookie": cookie.clear() };
+  return done.download === undefined ? page(200, done, headers) : downloadResponse(done.download, headers);
 }
 
 /** What went wrong, and what to type in Slack. */

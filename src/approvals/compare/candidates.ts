@@ -3,6 +3,7 @@
 import { isPluginChange, namesPlugin } from "../../core/config/plugins.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, PolicyRequester, Question, Rule } from "../../core/policy/policy.ts";
+import { recordingVerb } from "../../core/records/recording.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { combineConditions } from "../policy/condition.ts";
 import { expandQuestion } from "../policy/implied.ts";
@@ -34,7 +35,7 @@ export function rulesForVerb(policy: Policy, verb: Verb, questions: readonly Que
 export function mayPermit({ effect, match }: Rule, verb: Verb): boolean {
   if (effect.kind === "deny") return false;
   if (verb.system !== undefined && !isForSystems(match) && !namesPlugin(match.verbs, verb.system)) return false;
-  const mustBeNamed = verb.runsText !== undefined || isPluginChange(verb.name, verb.kind);
+  const mustBeNamed = verb.runsText !== undefined || isPluginChange(verb.name, verb.kind) || verb.name === recordingVerb;
   return !mustBeNamed || match.verbs.includes(verb.name);
 }
 

@@ -3,6 +3,7 @@
 import { pluginOfVerb } from "../../core/config/plugins.ts";
 import type { Place, PolicyRequester, Question } from "../../core/policy/policy.ts";
 import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
+import { recordingVerb } from "../../core/records/recording.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
 import { plural } from "../../core/text/plural.ts";
 import type { RunsText } from "../../core/verbs/verb-traits.ts";
@@ -55,6 +56,7 @@ function formatSystemRule({ verb, verbKind }: Question, system: string): string 
 
 /** The sentence for a verb or a risk that a rule must name; else "". */
 function formatNamingRule(question: Question, text: RunsText | undefined): string {
+  if (question.verb === recordingVerb) return ` Only a rule with “verbs: ${recordingVerb}” permits this.`;
   if (text === undefined) {
     const named = findNamedRisk(question);
     return named === undefined ? "" : ` Only a rule with “risks: ${named}” permits this.`;

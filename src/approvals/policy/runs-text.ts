@@ -5,6 +5,7 @@ import { getOwn } from "../../core/get-own.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { checkPodCommandsOpen, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
+import { recordingVerb } from "../../core/records/recording.ts";
 import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
 import type { RunsText } from "../../core/verbs/verb-traits.ts";
 import { getQuestions } from "./implied.ts";
@@ -14,9 +15,12 @@ import { listsRisk, risksToName } from "./named-risks.ts";
 export const findRunsText = ({ verbs }: Pick<Policy, "verbs">, verb: string): RunsText | undefined =>
   getOwn(verbs, verb)?.runsText;
 
-/** The bot can't tell what such a text or a plugin's change does, so only a rule that lists the verb permits it. */
+/**
+ * The bot can't tell what such a text or a plugin's change does, or what a recording shows. So only a rule that lists the
+ * verb permits it.
+ */
 export const mustBeNamed = (policy: Policy, { verb, verbKind }: Pick<Question, "verb" | "verbKind">): boolean =>
-  findRunsText(policy, verb) !== undefined || isPluginChange(verb, verbKind);
+  findRunsText(policy, verb) !== undefined || isPluginChange(verb, verbKind) || verb === recordingVerb;
 
 /** Either sign is enough. A question without places only asks whether the person may ever use the verb. */
 export const isFreeText = ({ namedBy, risk }: RunsText, { args, risks, places }: Question): boolean =>

@@ -16,7 +16,7 @@ import {
 
 const userId = text("The Slack account that it is about.");
 const signIn = text("Names the sign-in; its secrets are nowhere in the record.");
-const purpose = text("What the sign-in is for: link, vote, hand-over or enrolment.");
+const purpose = text("What the sign-in is for: link, vote, hand-over, recording or enrolment.");
 const subject = {
   userId,
   issuer: text("The identity provider."),

@@ -44,6 +44,7 @@ const purposes: Readonly<Record<string, string>> = {
   link: "to link their account",
   vote: "for one vote",
   "hand-over": "for the credentials of a grant",
+  recording: "for the recording of a shell",
   enrolment: "to add a passkey",
 };
 const purposeText = ({ details }: AuditRecord) => purposes[textAt(details, "purpose")] ?? "for one action";

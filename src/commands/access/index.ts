@@ -5,6 +5,8 @@ import { extend } from "./extend.ts";
 import { fetchKubeconfig } from "./fetch.ts";
 import { grant } from "./grant.ts";
 import { grants } from "./grants.ts";
+import { recording } from "./recording.ts";
+import { recordings } from "./recordings.ts";
 import { review } from "./review.ts";
 import { reviews } from "./reviews.ts";
 import { revoke } from "./revoke.ts";
@@ -13,5 +15,5 @@ import { temp } from "./temp.ts";
 
 export const access = {
   title: "Temporary access",
-  verbs: [canI, reviews, grants, temp, grant, extend, revoke, done, shorten, fetchKubeconfig, review],
+  verbs: [canI, reviews, grants, temp, grant, extend, revoke, done, shorten, fetchKubeconfig, recordings, recording, review],
 } as const;

@@ -1,6 +1,7 @@
 // A minimal HTTP router whose routes take a request value and return a response value.
 
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { pipeline } from "node:stream/promises";
 import type { Log } from "../ports/log.ts";
 import { bodyBudget, type RequestBody } from "./request-body.ts";
 
@@ -21,6 +22,16 @@ export interface WebResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
+  /** Sent in place of the body, as fast as the client reads. If it throws, the connection is cut. */
+  readonly stream?: AsyncIterable<Uint8Array>;
+}
+
+/** A file that is too large to hold in memory. */
+export interface Download {
+  /** Only letters, digits, dots and dashes. */
+  readonly name: string;
+  readonly bytes: number;
+  readonly content: AsyncIterable<Uint8Array>;
 }
 
 export interface Route {
@@ -62,9 +73,10 @@ export function makeRouter(routes: readonly Route[], log: Log): HttpHandler {
         log.error("page failed", { path, error: error instanceof Error ? error : undefined });
         return plainResponse(500, "internal error: see the bot's log\n");
       })
-      .then(({ status, headers, body }) => {
+      .then(async ({ status, headers, body, stream }) => {
         response.writeHead(status, headers);
-        response.end(body);
+        if (stream === undefined) response.end(body);
+        else await pipeline(stream, response);
       })
       .catch((error: unknown) => {
         log.warn("response could not be sent", { path, error: error instanceof Error ? error : undefined });

@@ -2,7 +2,7 @@
 
 import type { GroupName, RequestId } from "../ids.ts";
 import type { Person } from "../person.ts";
-import type { EnrolmentPurpose } from "../records/sign-in.ts";
+import type { EnrolmentPurpose, RecordingPurpose } from "../records/sign-in.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface Identity {
@@ -18,6 +18,8 @@ export interface Identity {
    * and if the person could not fetch it now.
    */
   handOver(person: Person, grant: RequestId): Promise<SignInOffer | Refusal>;
+  /** Like `begin`, for the page that hands over a recording. That page decides whether the person may have it. */
+  offerRecording(person: Person, purpose: Omit<RecordingPurpose, "kind">): Promise<SignInOffer | Refusal>;
   /** Like `begin`, for a sign-in that leads to a new passkey. Refuses with `sign-in-off` and `not-linked`. */
   enrol(person: Person, purpose: Omit<EnrolmentPurpose, "kind">): Promise<SignInOffer | Refusal>;
   /** Returns where each of the person's groups comes from and which are weak, without waiting. */

@@ -1,6 +1,10 @@
 // The stored shape of a shell's recording. Its content is kept apart, in encrypted chunks.
 
-import type { ShellEndCause } from "./shell.ts";
+import { plainTime } from "../time/plain-time.ts";
+import type { Shell, ShellEndCause } from "./shell.ts";
+
+/** Only a rule that lists this verb by its name permits it. */
+export const recordingVerb = "recording";
 
 /** `open`: chunks are being added. `closed`: it takes no more. `erased`: its chunks are gone, or being deleted. */
 export type RecordingState = "open" | "closed" | "erased";
@@ -28,6 +32,30 @@ export interface RecordingFile {
   readonly bytes: number;
   /** In hexadecimal, as `sha256sum` prints it. */
   readonly sha256: string;
+}
+
+/** An ended shell, with what the audit log says of its recording. */
+export interface WatchableRecording {
+  readonly shell: Shell;
+  readonly file: RecordingFile;
+  readonly isComplete: boolean;
+}
+
+export const recordingFileName = (shell: string): string => `${shell}.cast`;
+
+/** What a person reads before the download. */
+export function describeRecording({ shell, file, isComplete }: WatchableRecording): readonly string[] {
+  const { id, holder, target, openedAt, createdAt } = shell;
+  const name = recordingFileName(id);
+  const pod = `${target.cluster}:${target.namespace}/${target.pod}`;
+  const gap = isComplete ? "" : " The bot could not finish the recording, so its last second may be missing.";
+
+  return [
+    `${holder.name} opened this shell in ${pod} at ${plainTime(openedAt ?? createdAt)}.${gap}`,
+    `The file has ${file.bytes} bytes, and \`sha256sum ${name}\` must print \`${file.sha256}\`.`,
+    `Play it with \`asciinema play ${name}\`. That replays the shell's control sequences in your terminal.`,
+    "It can hold secrets that were printed. The download is recorded in the audit log.",
+  ];
 }
 
 /** Each completes “The shell ended: …”, for people other than its holder. */

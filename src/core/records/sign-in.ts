@@ -17,6 +17,7 @@ export type SignInPurpose =
   | VotePurpose
   /** The kubeconfig of a token grant, for its holder, once. */
   | HandOverPurpose
+  | RecordingPurpose
   | EnrolmentPurpose;
 
 /** An approval that needs its own fresh sign-in, with everything that the sign-in is bound to. */
@@ -38,6 +39,13 @@ export interface HandOverPurpose {
   readonly grant: RequestId;
 }
 
+/** The download of a shell's recording, once. */
+export interface RecordingPurpose {
+  readonly kind: "recording";
+  readonly shell: string;
+  readonly grant: RequestId;
+}
+
 /** It leads to the page that makes a passkey. */
 export interface EnrolmentPurpose {
   readonly kind: "enrolment";
@@ -55,6 +63,7 @@ export function requestOfPurpose(purpose: SignInPurpose): RequestId | null {
     case "vote":
       return purpose.input.request;
     case "hand-over":
+    case "recording":
       return purpose.grant;
   }
 }

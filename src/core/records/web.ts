@@ -32,7 +32,8 @@ export type WebAction =
       readonly token: string;
       readonly reason: string | null;
     }
-  | { readonly kind: "kubeconfig"; readonly grant: RequestId };
+  | { readonly kind: "kubeconfig"; readonly grant: RequestId }
+  | { readonly kind: "recording"; readonly shell: string };
 
 export type { ProofDemands };
 

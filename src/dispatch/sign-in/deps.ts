@@ -2,6 +2,7 @@
 
 import type { HandedOver } from "../../changes/grants/hand-over.ts";
 import type { IdentityConfig } from "../../core/config/config.ts";
+import type { Download } from "../../core/http/route.ts";
 import type { RandomBytes, RequestId } from "../../core/ids.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -10,6 +11,7 @@ import type { Log } from "../../core/ports/log.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { Store } from "../../core/ports/store.ts";
 import type { Reply, VoteInput } from "../../core/ports/surface.ts";
+import type { WatchableRecording } from "../../core/records/recording.ts";
 import type { StepUpProof } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { LinkCache } from "../../identity/link-cache.ts";
@@ -31,6 +33,8 @@ export interface SignInActions {
   /** Casts the vote that a fresh sign-in was made for, checking it again. It is recorded whatever the outcome. */
   castVote(input: VoteInput, proof: StepUpProof): Promise<Reply>;
   handOverKubeconfig(grant: RequestId, toUserId: string): Promise<HandedOver | Refusal>;
+  findRecording(shell: string, userId: string): Promise<WatchableRecording | Refusal>;
+  handOverRecording(shell: string, toUserId: string): Promise<Download | Refusal>;
 }
 
 export interface LinkDeps {

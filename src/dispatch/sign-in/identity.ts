@@ -43,6 +43,12 @@ export function identityPort(deps: LinkDeps, options: IdentityOptions): Identity
     },
     handOver: async (person, grant) =>
       signIns === null ? refuseSignInOff() : beginHandOver(deps, signIns.flow, { person, grant }),
+    async offerRecording({ account, name, link }, purpose) {
+      if (signIns === null) return refuseSignInOff();
+      if (link === undefined) return notLinked(null);
+      const { url, expiresAt } = await signIns.flow.begin({ account, name, purpose: { kind: "recording", ...purpose } });
+      return { url, expiresAt };
+    },
     async enrol({ account, name, link }, purpose) {
       if (signIns === null) return refuseSignInOff();
       if (link === undefined) return notLinked(null);

@@ -1,4 +1,5 @@
 // Defines the purposes of a sign-in: what each demands, what the person agrees to, and what happens at the end.
+import type { Download } from "../../core/http/route.ts";
 import type { Authentication, SignInDemands } from "../../core/ports/identity-provider.ts";
 import type { SignIn, SignInPurpose } from "../../core/records/sign-in.ts";
 import type { Refusal } from "../../core/refusal.ts";
@@ -9,6 +10,8 @@ export interface PageText {
   readonly lines: readonly string[];
   /** Shown whole, on this page and never again. */
   readonly file?: { readonly name: string; readonly text: string };
+  /** For the last page: sent in its place. */
+  readonly download?: Download;
   /** For the last page: where the person goes on. */
   readonly action?: { readonly kind: "link"; readonly href: string; readonly label: string };
 }
@@ -55,6 +58,8 @@ export function bindPurpose(purposes: Purposes, signIn: SignIn): BoundPurpose {
       return bindHandlers(purposes.vote, purpose, signIn);
     case "hand-over":
       return bindHandlers(purposes["hand-over"], purpose, signIn);
+    case "recording":
+      return bindHandlers(purposes.recording, purpose, signIn);
     case "enrolment":
       return bindHandlers(purposes.enrolment, purpose, signIn);
   }

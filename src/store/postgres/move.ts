@@ -22,6 +22,8 @@ export type Moved =
 
 /** Rows of one statement: PostgreSQL takes at most 65,535 parameters. */
 export const rowsPerInsert = 500;
+/** The chunks of recordings are large. */
+const bytesPerInsert = 2 * 1024 * 1024;
 
 /** Other processes that migrate or start meanwhile wait. On a database error, this throws and keeps nothing. */
 export function moveInto(options: Pick<PostgresOptions, "settings" | "name" | "local">, move: Move): Promise<Moved> {
@@ -76,11 +78,14 @@ async function findNonEmptyTable(
 async function copy(client: Client, table: StoredTable): Promise<void> {
   await send(client, [command(`DELETE FROM ${table.name}`)]);
   let batch: Row[] = [];
+  let bytes = 0;
   for (const row of table.rows()) {
     batch.push(row);
-    if (batch.length < rowsPerInsert) continue;
+    for (const value of Object.values(row)) if (value instanceof Uint8Array) bytes += value.length;
+    if (batch.length < rowsPerInsert && bytes < bytesPerInsert) continue;
     await send(client, [insertRowsStatement(table, batch)]);
     batch = [];
+    bytes = 0;
   }
   if (batch.length > 0) await send(client, [insertRowsStatement(table, batch)]);
 }
@@ -119,11 +124,15 @@ function isCopied({ name }: StoredTable, row: Row): boolean {
 function digest({ columns }: StoredTable): { take(row: Row): void; end(): string } {
   const hash = createHash("sha256");
   return {
-    take: (row) => void hash.update(`${JSON.stringify(columns.map((column) => row[column] ?? null))}\n`),
+    take: (row) => void hash.update(`${JSON.stringify(columns.map((column) => comparable(row[column])))}\n`),
     end: () => hash.digest("hex"),
   };
 }
 
+function comparable(value: SqlValue = null): Exclude<SqlValue, Uint8Array> {
+  return value instanceof Uint8Array ? createHash("sha256").update(value).digest("hex") : value;
+}
+
 function counts(tables: readonly StoredTable[]): ReadonlyMap<string, number> {
-  return new Map(tables.map((table) => [table.name, [...table.rows()].length]));
+  return new Map(tables.map((table) => [table.name, table.count()]));
 }

@@ -9,6 +9,8 @@ import { command, send } from "./send.ts";
 import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
 
 const pageRows = 1_000;
+/** A chunk of a recording can have a megabyte. */
+const pageChunks = 16;
 
 type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
 
@@ -115,10 +117,11 @@ export async function* readTableRows(
 ): AsyncGenerator<Row> {
   const list = table.columns.map((column) => `"${column}"`).join(", ");
   const order = table.keys.map((key) => `"${key}"`).join(", ");
+  const count = table.name === "recording_chunks" ? pageChunks : pageRows;
   await send(client, [command(`DECLARE reading CURSOR FOR SELECT ${list} FROM ${table.name} ORDER BY ${order}`)]);
   try {
     for (;;) {
-      const [page] = await send(client, [command(`FETCH ${pageRows} FROM reading`)]);
+      const [page] = await send(client, [command(`FETCH ${count} FROM reading`)]);
       if (page === undefined || page.rows.length === 0) return;
       yield* page.rows;
     }

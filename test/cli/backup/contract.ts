@@ -129,15 +129,19 @@ export function testStore(what: string, install: Install): void {
       "INSERT INTO outputs VALUES ('r-1', 'encrypted-output')",
       "INSERT INTO saved_rows VALUES ('r-4k7m2qx', 'encrypted-rows', NULL)",
       "INSERT INTO slack_answers VALUES ('person:U1', '{}')",
+      "INSERT INTO shells VALUES ('sh-1', 'open', 'U1', 'r-1', 1, '{}')",
+      "INSERT INTO recordings VALUES ('sh-1', 'open', 1, 5, 1)",
+      "INSERT INTO recording_chunks VALUES ('sh-1', 0, 'chunk')",
       `INSERT INTO sign_ins VALUES ('s', 'link-hash', NULL, ${later}, 0, '{}', NULL)`,
       `INSERT INTO refresh_tokens VALUES ('link', 'sealed', ${later})`,
       ...["jobs", "outbox"].map((name) => `UPDATE ${name} SET claimed_by = 'gone', claimed_until = ${later}`),
     ])
       await from.rows(sql);
     const file = await from.backUp();
-    assert.doesNotMatch(textOf(file), /sealed-token|link-hash|encrypted-output|encrypted-rows/);
+    assert.doesNotMatch(textOf(file), /sealed-token|link-hash|encrypted-output|encrypted-rows|"sh-1"/);
     await to.ok("restore", file);
-    for (const name of ["leases", "grant_tokens", "sign_ins", "outputs", "saved_rows", "slack_answers"])
+    const ofShells = ["shells", "recordings", "recording_chunks"];
+    for (const name of ["leases", "grant_tokens", "sign_ins", "outputs", "saved_rows", "slack_answers", ...ofShells])
       assert.deepEqual(await to.rows(`SELECT * FROM ${name}`), [], name);
     const claims = async (name: string) =>
       (await to.rows(`SELECT claimed_until FROM ${name}`)).map((row) => Number(row.claimed_until));

@@ -12,6 +12,7 @@ export interface PagesContext {
   readonly surface: Surface;
   readonly handling: CommandDeps;
   readonly handOverKubeconfig: Dispatch["handOverKubeconfig"];
+  readonly handOverRecording: Dispatch["handOverRecording"];
   readonly config: Config;
   readonly askToConfirm: Visitors["askToConfirm"];
 }

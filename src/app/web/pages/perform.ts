@@ -12,10 +12,14 @@ import { escapeHtml } from "../html.ts";
 import { showRefusal, showReply } from "./answer.ts";
 import { byCookie, type Delivery, originOf, type Visit } from "./context.ts";
 import { layout } from "./html/layout.ts";
+import { downloadRecording, recordingCommand, wantedRecording } from "./recording.ts";
 
 export async function perform(visit: Visit, sent: WebAction, delivery: Delivery): Promise<WebResponse> {
   const grant = wantedKubeconfig(visit, sent);
   if (grant !== null) return handOver(visit, grant, delivery);
+
+  const shell = wantedRecording(visit, sent);
+  if (shell !== null) return downloadRecording(visit, shell, delivery);
 
   const reply = await send(visit, sent, delivery);
   const asksForProof = reply.kind === "refusal" && hasDetail(reply.refusal, "proof");
@@ -36,6 +40,8 @@ function send(visit: Visit, action: WebAction, delivery: Delivery): Promise<Repl
         text: `fetch ${action.grant}`,
         document: null,
       });
+    case "recording":
+      return surface.command(recordingCommand(visit, action.shell, delivery));
     case "press": {
       const origin = originOf(visit, delivery, "button");
       return surface.press(origin, action.action, action.value, {
@@ -64,7 +70,7 @@ export function commandInput(
 /** The grant whose kubeconfig the action asks for, or null. */
 function wantedKubeconfig({ handling: { deps } }: Visit, action: WebAction): RequestId | null {
   if (action.kind === "kubeconfig") return action.grant;
-  if (action.kind === "vote") return null;
+  if (action.kind === "vote" || action.kind === "recording") return null;
 
   const parsed = deps.language.parse(action.kind === "command" ? action.text : action.value, deps.verbs);
   if (isRefusal(parsed) || parsed.action.name !== "fetch") return null;

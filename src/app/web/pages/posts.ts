@@ -102,6 +102,7 @@ function isTooLarge(config: Config, action: WebAction): boolean {
     case "vote":
       return (action.reason ?? "").length > maxReasonLength;
     case "kubeconfig":
+    case "recording":
       return false;
   }
 }
