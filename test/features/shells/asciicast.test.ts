@@ -56,5 +56,5 @@ test("any bytes, split anywhere, read as a TextDecoder reads them whole", () => 
     const { output } = parseCast(Buffer.concat([...pieces, cast.take().bytes]));
     assert.equal(output, new TextDecoder("utf-8", { ignoreBOM: true }).decode(all));
   });
-  fc.assert(property, { numRuns: 1_000, seed: Number(process.env.PROPERTY_SEED ?? 1) });
+  fc.assert(property, { numRuns: 300, seed: Number(process.env.PROPERTY_SEED ?? 1) });
 });

@@ -31,7 +31,7 @@ function holdable(store: Store) {
     async holdNext(start: () => void): Promise<void> {
       hold = Promise.withResolvers();
       start();
-      while (waiting === 0) await pause(2);
+      while (waiting === 0) await pause();
     },
     release: () => hold?.resolve(),
   };

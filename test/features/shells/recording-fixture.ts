@@ -40,11 +40,11 @@ export async function openRecorder(deps: RecordingDeps, over: Partial<Shell> = {
 }
 
 export async function storedChunks({ store }: RecordingDeps, count: number, id = sampleShell().id): Promise<void> {
-  while (((await store.recordings.get(id))?.chunks ?? 0) < count) await pause(2);
+  while (((await store.recordings.get(id))?.chunks ?? 0) < count) await pause();
   // The writer's check of the room follows the commit.
   await store.recordings.storedBytes();
   await store.recordings.hasDiskRoom();
-  await pause(2);
+  await pause();
 }
 
 export async function storedFile(deps: RecordingDeps, id = sampleShell().id): Promise<Buffer> {

@@ -21,7 +21,7 @@ const running = new AbortController().signal;
 test("Guarantee (audit): kill -9 leaves a recording that verifies up to its last second", async (t) => {
   const directory = temporaryDirectory(t);
   const file = join(import.meta.dirname, "recording-child.ts");
-  const child = spawn(process.execPath, [...nodeArgs, file, directory], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.execPath, nodeArgs(file, directory), { stdio: ["ignore", "pipe", "inherit"] });
   t.after(() => child.kill("SIGKILL"));
   const exit = once(child, "exit");
 
