@@ -20,6 +20,7 @@ import { promotionFeature } from "../features/promotion/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
 import { rollbackRoutesFeature } from "../features/rollback-routes/index.ts";
 import { runbooksFeature } from "../features/runbooks/index.ts";
+import { shellsFeature } from "../features/shells/index.ts";
 import { shortCommandsFeature } from "../features/short-commands/index.ts";
 import { timedEditsFeature } from "../features/timed-edits/index.ts";
 import { trafficFeature } from "../features/traffic/index.ts";
@@ -55,4 +56,5 @@ export const features: readonly Feature[] = [
   workloadFreezesFeature,
   rollbackRoutesFeature,
   passkeysFeature,
+  shellsFeature,
 ];
