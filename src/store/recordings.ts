@@ -40,7 +40,11 @@ export function recordingReads({ database, sealer, hasRoomForRecordings }: Sourc
   };
 }
 
-export function recordingOperations(transaction: Transaction, encryptor: Encryptor, now: () => number): RecordingWrites {
+export function recordingOperations(
+  transaction: Transaction,
+  encryptor: Encryptor,
+  now: () => number,
+): RecordingWrites {
   return {
     get: async (id) => (await readRecordings(transaction.database, [id]))[0] ?? null,
     async append(chunks) {

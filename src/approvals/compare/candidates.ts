@@ -35,7 +35,8 @@ export function rulesForVerb(policy: Policy, verb: Verb, questions: readonly Que
 export function mayPermit({ effect, match }: Rule, verb: Verb): boolean {
   if (effect.kind === "deny") return false;
   if (verb.system !== undefined && !isForSystems(match) && !namesPlugin(match.verbs, verb.system)) return false;
-  const mustBeNamed = verb.runsText !== undefined || isPluginChange(verb.name, verb.kind) || verb.name === recordingVerb;
+  const mustBeNamed =
+    verb.runsText !== undefined || isPluginChange(verb.name, verb.kind) || verb.name === recordingVerb;
   return !mustBeNamed || match.verbs.includes(verb.name);
 }
 

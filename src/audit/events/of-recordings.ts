@@ -47,7 +47,11 @@ export const recordingEvents = {
   "recording.handed-over": {
     details: { ...shell, ...file, says },
     required: [...Object.keys(shell), "bytes", "sha256"],
-    success: personRequestEvent({ ...ofGrant, code: "recording.handed-over", details: { ...sampleShell, ...sampleFile } }),
+    success: personRequestEvent({
+      ...ofGrant,
+      code: "recording.handed-over",
+      details: { ...sampleShell, ...sampleFile },
+    }),
     failure: personRequestEvent({
       ...ofGrant,
       code: "recording.handed-over",

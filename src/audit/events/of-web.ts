@@ -25,7 +25,10 @@ export const webEvents = {
   "web.confirmed": {
     details: {
       way,
-      action: oneOf(["command", "press", "vote", "kubeconfig", "recording"], "What was confirmed. Its own entry follows."),
+      action: oneOf(
+        ["command", "press", "vote", "kubeconfig", "recording"],
+        "What was confirmed. Its own entry follows.",
+      ),
       fingerprint,
       authenticatedAt: count("When the person authenticated, in ms since 1970."),
       acr: textOrNull("How strongly, as the identity provider names it."),

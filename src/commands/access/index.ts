@@ -15,5 +15,19 @@ import { temp } from "./temp.ts";
 
 export const access = {
   title: "Temporary access",
-  verbs: [canI, reviews, grants, temp, grant, extend, revoke, done, shorten, fetchKubeconfig, recordings, recording, review],
+  verbs: [
+    canI,
+    reviews,
+    grants,
+    temp,
+    grant,
+    extend,
+    revoke,
+    done,
+    shorten,
+    fetchKubeconfig,
+    recordings,
+    recording,
+    review,
+  ],
 } as const;

@@ -29,7 +29,11 @@ export const recording = defineRead({
   },
   async observe({ recordings, identity }, { shell }, { person, isShared, webProof }): Promise<Facts | Refusal> {
     if (isShared === true)
-      return refuse("bad-argument", "A recording is never shared in a channel.", `For yourself: \`/ops recording ${shell}\``);
+      return refuse(
+        "bad-argument",
+        "A recording is never shared in a channel.",
+        `For yourself: \`/ops recording ${shell}\``,
+      );
 
     const found = await recordings.find(shell);
     if (isRefusal(found)) return found;

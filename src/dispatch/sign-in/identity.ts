@@ -46,7 +46,11 @@ export function identityPort(deps: LinkDeps, options: IdentityOptions): Identity
     async offerRecording({ account, name, link }, purpose) {
       if (signIns === null) return refuseSignInOff();
       if (link === undefined) return notLinked(null);
-      const { url, expiresAt } = await signIns.flow.begin({ account, name, purpose: { kind: "recording", ...purpose } });
+      const { url, expiresAt } = await signIns.flow.begin({
+        account,
+        name,
+        purpose: { kind: "recording", ...purpose },
+      });
       return { url, expiresAt };
     },
     async enrol({ account, name, link }, purpose) {

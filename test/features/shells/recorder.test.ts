@@ -11,7 +11,16 @@ import { checkRecordingRoom, startRecording } from "../../../src/features/shells
 import { temporaryDirectory } from "../../store/samples.ts";
 import { sampleShell } from "../../store/shell-samples.ts";
 import { pause } from "../../support/pause.ts";
-import { endEvents, exited, openRecorder, parseCast, sha256, storedChunks, storedFile, withStore } from "./recording-fixture.ts";
+import {
+  endEvents,
+  exited,
+  openRecorder,
+  parseCast,
+  sha256,
+  storedChunks,
+  storedFile,
+  withStore,
+} from "./recording-fixture.ts";
 
 const { id } = sampleShell();
 
@@ -56,7 +65,13 @@ test("Guarantee (audit): a shell's output is durable within a second, encrypted,
   assert.deepEqual((await store.shells.get(id))?.end, { at: deps.clock.now(), ...exited });
 
   const [event, ...others] = await endEvents(deps);
-  assert.partialDeepStrictEqual(event, { shell: id, ...exited, bytes: file.length, sha256: sha256(file), isComplete: true });
+  assert.partialDeepStrictEqual(event, {
+    shell: id,
+    ...exited,
+    bytes: file.length,
+    sha256: sha256(file),
+    isComplete: true,
+  });
   assert.deepEqual(others, []);
 
   const compressed = await compress(Buffer.from('[0,"o","password=hunter2\\r\\n"]\n'));

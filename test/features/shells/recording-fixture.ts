@@ -22,7 +22,11 @@ export function recordingDeps(store: Store, clock: Clock, config: Partial<Record
   return { store, clock, log: silent, nudge() {}, channels: { audit: "C1" }, config: { recordings } };
 }
 
-export async function withStore(t: TestContext, config: Partial<RecordingsConfig> = {}, options: Partial<OpenStoreOptions> = {}) {
+export async function withStore(
+  t: TestContext,
+  config: Partial<RecordingsConfig> = {},
+  options: Partial<OpenStoreOptions> = {},
+) {
   const clock = manualClock();
   const store = await temporaryStore(t, { clock, ...options });
   const advance = (ms: number): void => clock.set(clock.now() + ms);
@@ -55,9 +59,16 @@ export async function storedFile(deps: RecordingDeps, id = sampleShell().id): Pr
 
 export type CastEvent = readonly [seconds: number, kind: string, data: string];
 
-export function parseCast(file: Buffer): { readonly header: unknown; readonly events: readonly CastEvent[]; readonly output: string } {
+export function parseCast(file: Buffer): {
+  readonly header: unknown;
+  readonly events: readonly CastEvent[];
+  readonly output: string;
+} {
   const text = new TextDecoder("utf-8", { fatal: true }).decode(file);
-  const [header, ...events] = text.split("\n").slice(0, -1).map((line) => JSON.parse(line));
+  const [header, ...events] = text
+    .split("\n")
+    .slice(0, -1)
+    .map((line) => JSON.parse(line));
   const output = (events as CastEvent[]).flatMap(([, kind, data]) => (kind === "o" ? data : [])).join("");
   return { header, events, output };
 }

@@ -13,7 +13,16 @@ import { closeAbandonedShells } from "../../../src/features/shells/recording/upk
 import { temporaryDirectory } from "../../store/samples.ts";
 import { sampleShell } from "../../store/shell-samples.ts";
 import { nodeArgs } from "../../support/from-sources.ts";
-import { endEvents, exited, openRecorder, parseCast, sha256, storedChunks, storedFile, withStore } from "./recording-fixture.ts";
+import {
+  endEvents,
+  exited,
+  openRecorder,
+  parseCast,
+  sha256,
+  storedChunks,
+  storedFile,
+  withStore,
+} from "./recording-fixture.ts";
 
 const { id } = sampleShell();
 const running = new AbortController().signal;
@@ -36,7 +45,9 @@ test("Guarantee (audit): kill -9 leaves a recording that verifies up to its last
   clock.set(Date.now() + 60_000);
   await closeAbandonedShells(deps);
   const stored = await storedFile(deps);
-  assert.partialDeepStrictEqual(await endEvents(deps), [{ cause: "bot-died", sha256: sha256(stored), isComplete: false }]);
+  assert.partialDeepStrictEqual(await endEvents(deps), [
+    { cause: "bot-died", sha256: sha256(stored), isComplete: false },
+  ]);
 
   const recorded = parseCast(stored).output.split("\n").slice(0, -1).map(Number);
   assert.ok(recorded.length > 0);
@@ -60,7 +71,10 @@ test("a replica that only seemed dead adds nothing to a closed recording, and it
   await recorder.finish(exited);
 
   const events = await endEvents(deps);
-  assert.deepEqual(events.map(({ cause, sha256 }) => [cause, sha256]), [["bot-died", sha256(await storedFile(deps))]]);
+  assert.deepEqual(
+    events.map(({ cause, sha256 }) => [cause, sha256]),
+    [["bot-died", sha256(await storedFile(deps))]],
+  );
 });
 
 test("a shell without a chunk, or with a missing one, ends without a hash", async (t) => {
@@ -76,7 +90,10 @@ test("a shell without a chunk, or with a missing one, ends without a hash", asyn
   database.exec("DELETE FROM recording_chunks WHERE position = 0");
   await closeAbandonedShells(deps);
 
-  assert.deepEqual((await endEvents(deps)).map(({ sha256 }) => sha256), [null, null]);
+  assert.deepEqual(
+    (await endEvents(deps)).map(({ sha256 }) => sha256),
+    [null, null],
+  );
   assert.equal(await startRecording(deps, empty, { columns: 1, rows: 1 }).failed, "not-recorded");
 });
 
@@ -107,8 +124,10 @@ test("Guarantee (secrets): a recording is erased from the disk after its time, a
   using database = new DatabaseSync(join(directory, "store.db"));
   const chunk = database.prepare("SELECT encrypted FROM recording_chunks WHERE shell = ?").get(id)?.encrypted;
   assert.ok(chunk instanceof Uint8Array);
-  const isOnDisk = () => ["store.db", "store.db-wal"].some((name) => readFileSync(join(directory, name)).includes(chunk));
-  const erasures = async () => (await store.audit.list({ code: "recording.erased", limit: 9 })).map(({ details }) => details.shell);
+  const isOnDisk = () =>
+    ["store.db", "store.db-wal"].some((name) => readFileSync(join(directory, name)).includes(chunk));
+  const erasures = async () =>
+    (await store.audit.list({ code: "recording.erased", limit: 9 })).map(({ details }) => details.shell);
 
   advance(60_000);
   await eraseOldRecordings(deps, running);

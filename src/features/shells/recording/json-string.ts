@@ -4,12 +4,12 @@
 /** `\u001b` */
 export const maxBytesPerByte = 6;
 
-/** What JSON needs for each ASCII character; null if it stays as it is. */
-const escapes: readonly (Uint8Array | null)[] = Array.from({ length: 0x80 }, (_, code) => {
+/** What JSON needs for the character that begins with each byte; null if it stays as it is. */
+const escapes: readonly (Uint8Array | null)[] = Array.from({ length: 0x100 }, (_, code) => {
   const written = JSON.stringify(String.fromCharCode(code)).slice(1, -1);
   return written.length === 1 ? null : Buffer.from(written);
 });
-const isPlain = Uint8Array.from({ length: 0x100 }, (_, code) => (escapes[code] === null ? 1 : 0));
+const isPlain = Uint8Array.from({ length: 0x100 }, (_, code) => (code < 0x80 && escapes[code] === null ? 1 : 0));
 const replacement: Uint8Array = Buffer.from("\ufffd");
 
 export interface Written {
@@ -32,24 +32,24 @@ export function writeJsonString(bytes: Uint8Array, target: Uint8Array, start: nu
       continue;
     }
 
-    const length = byte < 0x80 ? 1 : validLength(bytes, used);
+    const length = validLength(bytes, used);
     const isWhole = length === characterLength(byte);
-    if (!isWhole && length > 0 && used + length === bytes.length) break;
+    const mayGoOn = !isWhole && length > 0 && used + length === bytes.length;
+    if (mayGoOn) break;
 
-    if (byte < 0x80 || !isWhole) end = copy(byte < 0x80 ? escapes[byte] : replacement, target, end);
-    else for (let index = 0; index < length; index += 1) target[end++] = bytes[used + index] ?? 0;
+    const substitute = isWhole ? escapes[byte] : replacement;
+    if (substitute) end = copy(substitute, 0, substitute.length, target, end);
+    else end = copy(bytes, used, length, target, end);
     used += Math.max(length, 1);
   }
 
   return { end, used };
 }
 
-/** `set` costs more than this loop for so few bytes. */
-function copy(source: Uint8Array | null | undefined, target: Uint8Array, start: number): number {
-  if (!source) return start;
-
-  for (let index = 0; index < source.length; index += 1) target[start + index] = source[index] ?? 0;
-  return start + source.length;
+/** Returns the end in the target. `set` costs more than this loop for so few bytes. */
+function copy(source: Uint8Array, from: number, length: number, target: Uint8Array, start: number): number {
+  for (let index = 0; index < length; index += 1) target[start + index] = source[from + index] ?? 0;
+  return start + length;
 }
 
 /** The length of the character that begins with this byte; -1 if none does. */
@@ -64,7 +64,7 @@ function characterLength(first: number): number {
 function validLength(bytes: Uint8Array, start: number): number {
   const first = bytes[start] ?? 0;
   const wanted = characterLength(first);
-  if (wanted < 0) return 0;
+  if (wanted <= 1) return Math.max(wanted, 0);
   if (!isSecondByte(first, bytes[start + 1] ?? 0)) return 1;
 
   let length = 2;

@@ -1,5 +1,6 @@
 // Implements the port of the verbs `recordings` and `recording`.
 
+import { mapInSlices } from "../../../core/async/event-loop.ts";
 import type { Person } from "../../../core/person.ts";
 import { unlimited } from "../../../core/ports/store.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -9,7 +10,6 @@ import { isOwner } from "../../../dispatch/api/output.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { ListedShell, Recordings } from "../model/recordings.ts";
 import { findRecording, findShell, isExpired, mayWatch, shellPlace } from "./access.ts";
-import { mapInSlices } from "../../../core/async/event-loop.ts";
 
 export function recordingsPort(deps: Deps, person: Person): Recordings {
   return {
