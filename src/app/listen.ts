@@ -3,7 +3,7 @@
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import { exportLines } from "../audit/export.ts";
 import { formatVkey } from "../audit/note.ts";
-import type { HttpHandler } from "../core/http/route.ts";
+import type { HttpHandler, UpgradeHandler } from "../core/http/route.ts";
 import { hasGithubWebhook } from "../core/policy/policy-sections.ts";
 import type { Health } from "../core/ports/health.ts";
 import { approvalService } from "../core/records/statement.ts";
@@ -75,7 +75,11 @@ export interface CommandLine {
  * Socket Mode only: serves the sign-in pages and webhooks. Returns the port, or null if none is configured. Throws if
  * the port is in use.
  */
-export async function serveRoutes({ config, closing }: AppContext, answer: HttpHandler): Promise<number | null> {
+export async function serveRoutes(
+  { config, closing }: AppContext,
+  answer: HttpHandler,
+  upgrades: readonly UpgradeHandler[],
+): Promise<number | null> {
   if (
     config.identity === null &&
     config.web === null &&
@@ -87,7 +91,7 @@ export async function serveRoutes({ config, closing }: AppContext, answer: HttpH
     return null;
   const { host, port } = config.http;
   try {
-    const server = await serveWeb({ host, port, answer });
+    const server = await serveWeb({ host, port, answer, upgrades });
     closing.add(() => server.close());
     return server.port;
   } catch (error) {

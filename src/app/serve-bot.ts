@@ -1,5 +1,5 @@
 // The last step of a start: serves the HTTP routes, starts the workers, connects to Slack, and reports the bot as ready.
-import { type HttpHandler, makeRouter, type Route } from "../core/http/route.ts";
+import { type HttpHandler, makeRouter, type Route, type UpgradeHandler } from "../core/http/route.ts";
 import type { Jobs } from "../core/ports/jobs.ts";
 import type { Surface } from "../core/ports/surface.ts";
 import type { OpenClusters } from "../integrations/kubernetes/clusters.ts";
@@ -31,6 +31,7 @@ interface Services extends StartupComponents {
 
 interface HttpRoutes {
   readonly answer: HttpHandler;
+  readonly upgrades: readonly UpgradeHandler[];
   readonly paths: readonly string[];
   readonly endpointStops: readonly (() => Promise<void>)[];
 }
@@ -90,7 +91,7 @@ async function listenInHttpMode(base: AppContext, services: Services, routes: Ha
 }
 
 async function listenInSocketMode(base: AppContext, services: Services, routes: Handlers): Promise<Listeners> {
-  const port = await serveRoutes(base, routes.answer);
+  const port = await serveRoutes(base, routes.answer, routes.upgrades);
   const jobs = services.startWork();
 
   // A slot is leased by a write.
@@ -102,9 +103,13 @@ async function listenInSocketMode(base: AppContext, services: Services, routes: 
   return { connection, jobs, port, paths: routes.paths, ended };
 }
 
-async function connect(base: AppContext, services: Services, { answer, surface }: Handlers): Promise<Connection> {
+async function connect(
+  base: AppContext,
+  services: Services,
+  { answer, surface, upgrades }: Handlers,
+): Promise<Connection> {
   const { workspace, operations } = services;
-  const connection = await connectSlack(workspace.reached, surface, answer, operations.acknowledged);
+  const connection = await connectSlack(workspace.reached, surface, answer, operations.acknowledged, upgrades);
   base.closing.add(() => connection.stop());
   return connection;
 }
@@ -132,7 +137,8 @@ function collectRoutes(base: AppContext, { identity, dispatch }: Services, webPa
   const answer: HttpHandler = (request, response) =>
     endpoints.some((endpoint) => endpoint.answer(request, response)) || router(request, response);
   const paths = [...routes, ...endpoints].map(({ path }) => path);
-  return { answer, paths, endpointStops: endpoints.map(({ stop }) => stop) };
+  const upgrades = endpoints.flatMap(({ upgrades }) => upgrades ?? []);
+  return { answer, upgrades, paths, endpointStops: endpoints.map(({ stop }) => stop) };
 }
 
 function makeShutdown(base: AppContext, services: Services, port: number | null): Pick<BotRun, "stop" | "leave"> {

@@ -45,6 +45,22 @@ export function newMatchCode(random: RandomBytes): string {
   return `${text.slice(0, 3)}-${text.slice(3)}`.toUpperCase();
 }
 
+export function newShellId(random: RandomBytes): string {
+  return `sh-${randomSuffix(random)}`;
+}
+
+/** Returns a 40-bit random code for a person to type: `4K7M-2QXA`. */
+export function newTypedCode(random: RandomBytes): string {
+  const text = [...random(8)].map((byte) => letters[byte & 31]).join("");
+  return `${text.slice(0, 4)}-${text.slice(4)}`.toUpperCase();
+}
+
+/** Returns the code's eight characters in lower case, or null. Accepts look-alikes, spaces and any dashes. */
+export function parseTypedCode(text: string): string | null {
+  const code = normalizeTypedId(text.replaceAll(/[\s\p{Pd}]/gu, ""), "r");
+  return code.length === 8 && [...code].every((letter) => letters.includes(letter)) ? code : null;
+}
+
 function randomSuffix(random: RandomBytes): string {
   return [...random(7)].map((byte) => letters[byte & 31]).join("");
 }

@@ -16,6 +16,7 @@ export const refusalCodes = {
   "no-such-kind": "The cluster has no such kind.",
   "no-such-namespace": "The cluster has no such namespace.",
   "no-such-target": "No object has that name.",
+  "no-such-shell": "No terminal of the person waits for that code: it is wrong, used or expired.",
   "ambiguous-target": "Several objects match.",
   "wrong-kind": "The command does not support that kind.",
   // The cluster's answer

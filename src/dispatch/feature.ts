@@ -1,7 +1,7 @@
 // Defines a feature: the closed list of hooks through which the kernel calls code that it does not import.
 
 import type { Config } from "../core/config/config.ts";
-import type { HttpHandler, Route } from "../core/http/route.ts";
+import type { HttpHandler, Route, UpgradeHandler } from "../core/http/route.ts";
 import type { RequestId } from "../core/ids.ts";
 import type { Json } from "../core/json/json.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
@@ -190,7 +190,14 @@ export interface ServeContext {
 interface Served {
   readonly routes: readonly Route[];
   /** For a path that needs the raw connection. It is asked before the routes, and stopped before the listener closes. */
-  readonly endpoint?: { readonly path: string; readonly answer: HttpHandler; stop(): Done };
+  readonly endpoint?: RawEndpoint;
+}
+
+export interface RawEndpoint {
+  readonly path: string;
+  readonly answer: HttpHandler;
+  readonly upgrades?: UpgradeHandler;
+  stop(): Done;
 }
 
 interface ChangedSetting {

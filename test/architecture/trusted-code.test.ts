@@ -41,6 +41,10 @@ test("only one file sends a command to a pod", () => {
   assert.deepEqual(callersOf(/\bcluster\??\.exec\(/), ["src/app/tracing/traced.ts", "src/features/exec/effect.ts"]);
 });
 
+test("only one file opens a shell in a pod", () => {
+  assert.deepEqual(callersOf(/\bcluster\??\.terminal\(/), ["src/features/shells/stream.ts"]);
+});
+
 test("only these files replace a stored request", () => {
   assert.deepEqual(callersOf(/\brequests\.replace\(/), [
     "src/dispatch/after-change/record.ts",

@@ -1,7 +1,8 @@
 // Tests which container a command runs in, and what its card says that it can reach.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chooseContainer, listHostRisks, listReadableSecrets } from "../../src/commands/exec/container.ts";
+import { listHostRisks, listReadableSecrets } from "../../src/commands/exec/container.ts";
+import { chooseContainer } from "../../src/kubernetes/live/choose-container.ts";
 
 const app = {
   name: "app",

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { endAfterRestore } from "../../src/approvals/lifecycle/restored.ts";
 import { changeParts, diffAttachment } from "../../src/changes/render/request.ts";
-import { choosePod } from "../../src/commands/exec/choose-pod.ts";
 import { commandLabel } from "../../src/core/kube/command-pods.ts";
 import { message } from "../../src/core/messages/message.ts";
 import { outputMessage } from "../../src/core/messages/output.ts";
@@ -14,6 +13,7 @@ import { endCommand } from "../../src/features/exec/end-command.ts";
 import { describeGaps } from "../../src/features/exec/follow-container.ts";
 import { watchRequest } from "../../src/features/runbooks/watch-step.ts";
 import { sanitizeMessage } from "../../src/integrations/slack/sanitize.ts";
+import { choosePod } from "../../src/kubernetes/live/choose-pod.ts";
 import { verifying } from "../approvals/fixtures.ts";
 
 const kind = { group: "", version: "v1", kind: "Pod", singular: "pod", resource: "pods", namespaced: true };

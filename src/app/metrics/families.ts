@@ -57,6 +57,7 @@ export const families = {
     help: "Open requests by state, in the whole database.",
     labels: { state: "`planned`, `pending`, `approved`, `executing`, `verifying`" },
   },
+  countersign_shells_open: { kind: "gauge", help: "Recorded shells that are open, in the whole database." },
   countersign_jobs: { kind: "gauge", help: "Jobs that are planned or due, in the whole database." },
   countersign_jobs_due: { kind: "gauge", help: "Due jobs that this process does not run yet." },
   countersign_jobs_running: { kind: "gauge", help: "Jobs that this process is running." },

@@ -2,14 +2,14 @@
 import { componentCatalog } from "../../core/components.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { componentName, type Health } from "../../core/ports/health.ts";
-import type { Store } from "../../core/ports/store.ts";
+import { type Store, unlimited } from "../../core/ports/store.ts";
 import { openStates } from "../../core/records/request-states.ts";
 import type { FamilyName } from "./families.ts";
 import type { Metrics } from "./registry.ts";
 
 export interface Sources {
   readonly clock: Clock;
-  readonly store: Pick<Store, "requests" | "outbox" | "audit">;
+  readonly store: Pick<Store, "requests" | "shells" | "outbox" | "audit">;
   readonly jobs: () => Promise<{
     readonly all: number;
     readonly due: number;
@@ -55,7 +55,7 @@ export async function scrape(metrics: Metrics, sources: Sources): Promise<void> 
   };
   scrapeConnections(metrics, sources, age);
   await Promise.all([
-    read("requests", ["countersign_requests"], () => scrapeRequests(metrics, sources)),
+    read("requests", ["countersign_requests", "countersign_shells_open"], () => scrapeRequests(metrics, sources)),
     read("jobs", jobGauges, () => scrapeJobs(metrics, sources, age)),
     read("messages", messageGauges, () => scrapeMessages(metrics, sources, age)),
     read("record", recordGauges, () => scrapeAuditLog(metrics, sources, age)),
@@ -105,6 +105,7 @@ function scrapeConnections(metrics: Metrics, sources: Sources, age: AgeInSeconds
 async function scrapeRequests(metrics: Metrics, { store }: Sources): Promise<void> {
   for (const state of openStates)
     metrics.set("countersign_requests", await store.requests.count({ states: [state] }), { state });
+  metrics.set("countersign_shells_open", (await store.shells.list({ states: ["open"], limit: unlimited })).length);
 }
 
 async function scrapeJobs(metrics: Metrics, sources: Sources, age: AgeInSeconds): Promise<void> {

@@ -8,6 +8,8 @@ import { statementVerb } from "../../core/records/statement.ts";
 const selfVerbs: ReadonlySet<string> = new Set([
   "help",
   "login",
+  // Whoever holds the grant may confirm their own terminal.
+  "login shell",
   "logout",
   "whoami",
   "output",

@@ -38,11 +38,13 @@ export async function relay(connection: Connection, terminal: Terminal, options:
   const onText = (text: string): void => {
     const message = readBotMessage(text);
     if (message === null) return;
-    if (message.type !== "notice" && message.type !== "opened") return end(message);
-    if (message.type === "notice" && stopInput === null) return options.onWaiting(message.text);
 
-    say(terminal, message.text);
-    stopInput ??= forwardInput(terminal, webSocket);
+    if (message.type === "opened") {
+      say(terminal, message.text);
+      stopInput ??= forwardInput(terminal, webSocket);
+    } else if (message.type !== "notice") end(message);
+    else if (stopInput === null) options.onWaiting(message.text);
+    else say(terminal, message.text);
   };
 
   webSocket.on("close", hangUp).on("message", (data: Buffer, isBinary) => {

@@ -11,8 +11,9 @@ import type { Draft, EffectChange } from "../../core/records/plan.ts";
 import { execEffect, type PodCommandInput, type PodFacts } from "../../core/records/pod-command.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { type ChosenPod, podRevision } from "./choose-pod.ts";
-import { chooseContainer, listHostRisks, listSecretsAndToken } from "./container.ts";
+import { chooseContainer } from "../../kubernetes/live/choose-container.ts";
+import { type ChosenPod, podRevision } from "../../kubernetes/live/choose-pod.ts";
+import { listHostRisks, listSecretsAndToken } from "./container.ts";
 
 /** `container` is the typed one, if any. */
 export type WantedCommand = Omit<PodCommandInput, "mode" | "container" | "image"> & {

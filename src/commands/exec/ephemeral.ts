@@ -18,7 +18,7 @@ import type { Draft } from "../../core/records/plan.ts";
 import { isPodCommand, type PodCommandInput } from "../../core/records/pod-command.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import type { ChosenPod } from "./choose-pod.ts";
+import type { ChosenPod } from "../../kubernetes/live/choose-pod.ts";
 import { draftPodCommand, type WantedCommand } from "./draft.ts";
 
 /** The last part of a listed image's path stands for it, with or without its tag. Returns any other text as it is. */

@@ -14,12 +14,12 @@ import { fullName, type Kind, type KubeObject, labelsOf, type ObjectRef } from "
 import type { AnyWorkload } from "../../core/kube/shapes.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, refuseForbidden } from "../../core/refusal.ts";
+import { isReady } from "../../kubernetes/live/choose-pod.ts";
 import { runningPods } from "../../kubernetes/live/crashing-pods.ts";
 import { createLister, isFullyListed, type Lister } from "../../kubernetes/live/list.ts";
 import { type Live, readLive } from "../../kubernetes/live/live.ts";
 import { readReferred } from "../../kubernetes/live/rollouts.ts";
 import { selectorMatches } from "../../kubernetes/selectors/matches.ts";
-import { isReady } from "./choose-pod.ts";
 import type { JobInput } from "./job-spec.ts";
 
 export interface JobSource extends Pick<JobInput, "template" | "claimTemplates" | "singleNodeClaims" | "hasSidecars"> {

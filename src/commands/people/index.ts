@@ -3,6 +3,7 @@
 import { delegate } from "./delegate.ts";
 import { delegations } from "./delegations.ts";
 import { login } from "./login.ts";
+import { loginShell } from "./login-shell.ts";
 import { logout } from "./logout.ts";
 import { oncall } from "./oncall.ts";
 import { passkeyAdd } from "./passkey-add.ts";
@@ -20,6 +21,7 @@ export const people = {
     delegations,
     passkeys,
     login,
+    loginShell,
     logout,
     unlink,
     passkeyAdd,

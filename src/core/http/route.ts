@@ -1,6 +1,7 @@
 // A minimal HTTP router whose routes take a request value and return a response value.
 
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { Log } from "../ports/log.ts";
 import { bodyBudget, type RequestBody } from "./request-body.ts";
@@ -53,6 +54,13 @@ const formLimit = 16_384;
 
 /** Returns true if a route handles the request. False leaves it untouched for another handler. */
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
+
+/** Takes over the connection of a request that asks for another protocol. */
+export interface UpgradeHandler {
+  /** Any other request is served as if it had not asked, as are those of clients that offer HTTP/2. */
+  takes(request: IncomingMessage): boolean;
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
+}
 
 export function makeRouter(routes: readonly Route[], log: Log): HttpHandler {
   const served = routes.map((route) => ({ ...route, bodyOf: bodyBudget(route.maxBodyBytes ?? formLimit) }));

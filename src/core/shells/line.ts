@@ -21,6 +21,14 @@ export function splitShellWords(words: readonly string[]): ShellWords | null {
   const isExec = first.toLowerCase() === "exec" || (first.startsWith("-") && head.includes("exec"));
   if (!isExec) return null;
 
+  const { switches, beforeDashes } = takeSwitches(head);
+  if (!switches.get("stdin") || !switches.get("tty")) return null;
+
+  return { beforeDashes, command: dashesAt === -1 ? null : line.slice(dashesAt + 1) };
+}
+
+/** The last value of a switch counts. */
+function takeSwitches(head: readonly string[]) {
   const switches = new Map<string, boolean>();
   const beforeDashes: string[] = [];
   for (const word of head.flatMap(spellOut)) {
@@ -28,9 +36,7 @@ export function splitShellWords(words: readonly string[]): ShellWords | null {
     if (name !== undefined && (isTrue.test(value) || isFalse.test(value))) switches.set(name, isTrue.test(value));
     else beforeDashes.push(word);
   }
-
-  if (!switches.get("stdin") || !switches.get("tty")) return null;
-  return { beforeDashes, command: dashesAt === -1 ? null : line.slice(dashesAt + 1) };
+  return { switches, beforeDashes };
 }
 
 /** `-itn shop` is `--stdin --tty -n shop`, and `-it=false` is `--stdin --tty=false`. */

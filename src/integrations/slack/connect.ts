@@ -2,6 +2,7 @@
 
 import type { Receiver } from "@slack/bolt";
 import { withTimeout } from "../../core/async/timeout.ts";
+import type { UpgradeHandler } from "../../core/http/route.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -16,7 +17,7 @@ import { acknowledgedWithinMs } from "./close-server.ts";
 import { withCommandPrefix } from "./command-prefix.ts";
 import { type Confirmation, confirmWorkspace, type StoredStart } from "./confirmation.ts";
 import { directChannels } from "./direct-channels.ts";
-import { httpReceiver, type OtherPathHandler } from "./http-receiver.ts";
+import { type HttpSettings, httpReceiver, type OtherPathHandler } from "./http-receiver.ts";
 import { type NameContext, namingByIds } from "./names.ts";
 import { makeOwnPosts, type OwnPosts } from "./own-posts.ts";
 import { makeReplyPriority, type ReplyPriority } from "./priority.ts";
@@ -149,6 +150,7 @@ export async function connectSlack(
   surface: Surface,
   beside: OtherPathHandler = () => false,
   acknowledged: (ms: number) => void = () => undefined,
+  upgrades: readonly UpgradeHandler[] = [],
 ): Promise<Connection> {
   const { mode, clock, log } = slackSession;
   const ended = Promise.withResolvers<string>();
@@ -169,7 +171,7 @@ export async function connectSlack(
     receiver:
       mode === "socket"
         ? createSocketReceiver(slackSession, { onEnd: ended.resolve, onSockets })
-        : createHttpReceiver(slackSession, beside),
+        : createHttpReceiver(slackSession, { beside, upgrades }),
     handle: (body, ack) => handle(receiveContext, body, ack),
     log,
     acknowledged,
@@ -225,9 +227,12 @@ function createSocketReceiver(
   return socketReceiver({ appToken: settings.appToken ?? "", ...url, clock, log, ...listeners });
 }
 
-function createHttpReceiver({ settings, confirmation, clock, log }: SlackSession, beside: OtherPathHandler): Receiver {
+function createHttpReceiver(
+  { settings, confirmation, clock, log }: SlackSession,
+  others: Pick<HttpSettings, "beside" | "upgrades">,
+): Receiver {
   const { signingSecret = "", port, host } = settings;
-  return httpReceiver({ signingSecret, port, host, clock, log, beside, takesPayloads: confirmation.isConfirmed });
+  return httpReceiver({ signingSecret, port, host, clock, log, ...others, takesPayloads: confirmation.isConfirmed });
 }
 
 function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<SlackContext, "leaving"> {

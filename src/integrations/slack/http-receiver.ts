@@ -1,12 +1,14 @@
 // Receives Slack's requests in HTTP mode. Bolt checks their signature; stale, oversized and replayed ones are stopped here.
 
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from "node:http";
+import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { parse } from "node:querystring";
 import { HTTPReceiver, type Receiver } from "@slack/bolt";
 import { listenHost } from "../../core/http/listen-host.ts";
 import { bodyBudget } from "../../core/http/request-body.ts";
+import type { UpgradeHandler } from "../../core/http/route.ts";
+import { createServerWithUpgrades } from "../../core/http/server.ts";
 import { checkJsonLimits } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -58,6 +60,7 @@ export interface HttpSettings {
   readonly log: Log;
   /** Handles other paths, and returns true if it answered. It is never called for Slack's path. */
   readonly beside?: OtherPathHandler;
+  readonly upgrades?: readonly UpgradeHandler[];
   /** While this is false, Slack's path answers 503. */
   readonly takesPayloads?: () => boolean;
 }
@@ -69,7 +72,7 @@ export function httpReceiver(settings: HttpSettings): Receiver {
   const { port, host, clock, log } = settings;
   const bolt = boltReceiver(settings);
   const listener = guardListener(bolt.requestListener, settings);
-  const server = createServer(serverLimits, (request, response) => {
+  const answer: RequestListener = (request, response) => {
     try {
       listener(request, response);
     } catch (error) {
@@ -77,7 +80,8 @@ export function httpReceiver(settings: HttpSettings): Receiver {
       if (response.headersSent) response.destroy();
       else response.writeHead(500).end();
     }
-  });
+  };
+  const server = createServerWithUpgrades(serverLimits, answer, settings.upgrades);
   return {
     init: (app) => bolt.init(app),
     start: async () => {

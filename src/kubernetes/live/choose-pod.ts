@@ -7,15 +7,15 @@ import { fullName, type KubeObject, labelsOf, type ObjectRef } from "../../core/
 import type { AppsWorkload } from "../../core/kube/shapes.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { rolloutHash } from "../../kubernetes/argo-rollout.ts";
-import { controllerReference } from "../../kubernetes/gitops/claimed-owners.ts";
-import { isControlledBy } from "../../kubernetes/history.ts";
-import { runningPods } from "../../kubernetes/live/crashing-pods.ts";
-import { type Live, readLive } from "../../kubernetes/live/live.ts";
-import { listRevisions } from "../../kubernetes/live/revisions.ts";
-import { isRollout, readReferred } from "../../kubernetes/live/rollouts.ts";
-import { rolloutsRunning } from "../../kubernetes/live/with-rollouts.ts";
-import { isDeployment } from "../../kubernetes/live/workload-ref.ts";
+import { rolloutHash } from "../argo-rollout.ts";
+import { controllerReference } from "../gitops/claimed-owners.ts";
+import { isControlledBy } from "../history.ts";
+import { runningPods } from "./crashing-pods.ts";
+import { type Live, readLive } from "./live.ts";
+import { listRevisions } from "./revisions.ts";
+import { isRollout, readReferred } from "./rollouts.ts";
+import { rolloutsRunning } from "./with-rollouts.ts";
+import { isDeployment } from "./workload-ref.ts";
 
 export interface ChosenPod {
   readonly pod: Live;
