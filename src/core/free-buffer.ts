@@ -1,7 +1,7 @@
 // Frees a buffer at once. Buffers are outside the heap, and V8 lets some 64 MB of dead ones gather before it collects.
 
 /** The buffer is empty afterwards. A part of a larger buffer, such as Node's pool, has other users, and stays. */
-export function free({ buffer, length }: Buffer): void {
+export function free({ buffer, length }: Uint8Array): void {
   if (buffer instanceof ArrayBuffer && length > 0 && length === buffer.byteLength) buffer.transfer(0);
 }
 

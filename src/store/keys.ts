@@ -1,5 +1,5 @@
 // Loads or creates the key that encrypts sensitive requests. It is kept next to the database, never in it.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { readOrCreateFile } from "../core/files/read-or-create.ts";
 import type { RandomBytes } from "../core/ids.ts";
@@ -24,6 +24,12 @@ export function loadOrCreateKey(directory: string, name: string, random: RandomB
 export function readKey(directory: string, name: string): Uint8Array | null {
   const file = keyFile(directory, name);
   return existsSync(file) ? parse(readFileSync(file, "utf8")) : null;
+}
+
+/** The keys that `accept keys requests.key --replace` has set aside. Recordings outlast a rotation, so they are read with these too. */
+export function formerRequestsKeys(directory: string): readonly Uint8Array[] {
+  const names = readdirSync(join(directory, "keys")).filter((name) => name.startsWith("requests.key.until-"));
+  return names.flatMap((name) => readKey(directory, name) ?? []);
 }
 
 function keyFile(directory: string, name: string): string {

@@ -98,6 +98,13 @@ export function countMigrations(directory: string): number {
   return Number(storedRow(directory, "migrations", "SELECT COUNT(*) AS count FROM migrations")?.count ?? 0);
 }
 
+/** What recordings take in the file, with the free pages that erased ones have left. */
+export function storedRecordingBytes(directory: string): number {
+  const sql = `SELECT (SELECT TOTAL(stored_bytes) FROM recordings) + freelist_count * page_size AS bytes
+    FROM pragma_freelist_count, pragma_page_size`;
+  return Number(storedRow(directory, "recordings", sql)?.bytes ?? 0);
+}
+
 /** A setting's JSON as it is stored; null where there is none. */
 export function storedSetting(directory: string, name: string): string | null {
   const row = storedRow(directory, "settings", "SELECT value FROM settings WHERE name = ?", name);

@@ -7,6 +7,7 @@ import type { Store } from "../core/ports/store.ts";
 import { createDatabase } from "./dialect.ts";
 import { readFreeBytes } from "./faults.ts";
 import { loadStoreKey, type Send } from "./key-fingerprint.ts";
+import { formerRequestsKeys } from "./keys.ts";
 import { migrate, readApplied, requireKnownMigrations } from "./migrate.ts";
 import { migrations } from "./migrations/index.ts";
 import { hasRoomForRecordings, minFreeBytes, upgradeBytes } from "./room.ts";
@@ -71,6 +72,7 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
       writer,
       database,
       sealer,
+      formerKeys: () => formerRequestsKeys(directory),
       exclusive: true,
       overwrite,
       hasRoomForRecordings: () => hasRoomForRecordings(room, (statement) => runRead(worker, statement)),

@@ -15,10 +15,11 @@ const chunkContext = (shell: string, position: number): string => `chunk ${posit
 interface Source {
   readonly database: Database;
   readonly sealer: Encryptor;
+  readonly formerKeys: () => readonly Uint8Array[];
   readonly hasRoomForRecordings?: () => Promise<boolean>;
 }
 
-export function recordingReads({ database, sealer, hasRoomForRecordings }: Source): RecordingReads {
+export function recordingReads({ database, sealer, formerKeys, hasRoomForRecordings }: Source): RecordingReads {
   return {
     get: async (id) => (await readRecordings(database, [id]))[0] ?? null,
     async list({ state, writtenBefore, limit }) {
@@ -34,8 +35,10 @@ export function recordingReads({ database, sealer, hasRoomForRecordings }: Sourc
     async chunk(shell, position) {
       const chunks = database.selectFrom("recording_chunks").select("encrypted").where("shell", "=", shell);
       const row = await chunks.where("position", "=", position).executeTakeFirst();
-      const isBytes = row?.encrypted instanceof Uint8Array;
-      return isBytes ? decryptBytes(chunkContext(shell, position), row.encrypted, sealer.key) : null;
+      if (!(row?.encrypted instanceof Uint8Array)) return null;
+
+      const decryptWith = (key: Uint8Array) => decryptBytes(chunkContext(shell, position), row.encrypted, key);
+      return decryptWith(sealer.key) ?? formerKeys().map(decryptWith).find((bytes) => bytes !== null) ?? null;
     },
   };
 }

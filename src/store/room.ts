@@ -5,10 +5,12 @@ import { join } from "node:path";
 import type { RunStatement } from "./dialect.ts";
 import { checkFreeSpace, readFreeBytes } from "./faults.ts";
 import { migrations } from "./migrations/index.ts";
-import { countMigrations, hasStore } from "./offline.ts";
+import { countMigrations, hasStore, storedRecordingBytes } from "./offline.ts";
+
+const mib = 1024 * 1024;
 
 /** No transaction begins with less free space. */
-export const minFreeBytes = 64 * 1024 * 1024;
+export const minFreeBytes = 64 * mib;
 
 /** Returns what is lacking, or null. Also null without a store, since there is nothing to read then. */
 export function checkRoom(directory: string, freeBytesOf = readFreeBytes): string | null {
@@ -37,9 +39,12 @@ export async function hasRoomForRecordings(
   return onDisk >= 2 * settings.minFreeBytes && onDisk + Number(rows[0]?.bytes) >= 4 * settings.minFreeBytes;
 }
 
-/** A migration may rewrite every table. */
+/** A migration may rewrite every table but the chunks of recordings, which must not keep a new version from starting. */
 export function upgradeBytes(directory: string): number {
-  return fileSize(join(directory, "store.db")) + fileSize(join(directory, "store.db-wal"));
+  const bytes = fileSize(join(directory, "store.db")) + fileSize(join(directory, "store.db-wal"));
+  if (bytes <= minFreeBytes) return bytes;
+
+  return bytes - Math.floor(storedRecordingBytes(directory) / mib) * mib;
 }
 
 function fileSize(file: string): number {

@@ -77,6 +77,8 @@ export interface Backend {
   /** Reads outside transactions: each sees the last commit. */
   readonly database: Database;
   readonly sealer: Encryptor;
+  /** The keys that came before that of `sealer`. */
+  readonly formerKeys: () => readonly Uint8Array[];
   /** No other process can have it open. */
   readonly exclusive: boolean;
   /** See `Store.overwrite`. */

@@ -4,6 +4,7 @@ import { delimiter, join } from "node:path";
 
 /** A program on the PATH or a path that shows that the package, or another build of its program, is there. */
 const markers = {
+  asciinema: "asciinema",
   awscli: "/usr/bin/aws",
   chromium: "chromium",
   curl: "curl",

@@ -90,6 +90,7 @@ export const ciTiers: readonly CiTier[] = [
         "nats-server",
         "rabbitmq-server",
         "tinyproxy-bin",
+        "asciinema",
         "awscli",
         "docker-registry",
         "openssl",

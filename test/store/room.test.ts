@@ -37,6 +37,10 @@ test("a store without room", async (t) => {
     grow();
     assert.match(lacks(64), /only 64 MiB free .* 100 MiB are needed/);
     assert.equal(lacks(101), null);
+
+    run(`INSERT INTO recordings VALUES ('sh-1', 'closed', 1, ${20 * mib}, 0)`);
+    grow();
+    assert.match(lacks(64), /only 64 MiB free .* 80 MiB are needed/);
   });
 
   await t.test(

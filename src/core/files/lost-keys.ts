@@ -22,7 +22,7 @@ export interface KeyLocation {
 /** The consequence of replacing each key. */
 const costs: Readonly<Record<KeyName, string>> = {
   "requests.key":
-    "requests, sign-ins and tokens that wait with secret values can't be read any more, and statements get new keys",
+    "requests, sign-ins and tokens that wait with secret values can't be read any more, recordings only with the old key's file, and statements get new keys",
   "secret-tags.key": "votes on plans that hold Secrets no longer count",
   "audit.pem": "nothing is changed until a person also accepts that another key signs the audit log",
 };

@@ -147,6 +147,8 @@ export const approvalPhrases: PhraseTable = {
   },
   shorten: { synonyms: "shorten", samples: ["cut|reduce REQUEST DURATION"], context: "request grant access" },
   kubeconfig: { synonyms: "kubeconfig", context: "send download" },
+  recordings: { context: "recorded terminal", samples: ["recordings", "recorded shells|sessions"] },
+  recording: { samples: ["watch|play|replay|download recording"] },
   review: { samples: ["review breakglass|break_glass REQUEST"] },
   freezes: {
     context: "change deploy active place effect code lift end",

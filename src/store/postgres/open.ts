@@ -6,6 +6,7 @@ import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
 import type { AuditHead } from "../backend.ts";
 import { createDatabase } from "../dialect.ts";
 import { loadStoreKey } from "../key-fingerprint.ts";
+import { formerRequestsKeys } from "../keys.ts";
 import { migrations } from "../migrations/index.ts";
 import { type AuditLoss, createStore, type StoreOptions } from "../store-on.ts";
 import type { Statement, StatementResult } from "../worker-messages.ts";
@@ -119,7 +120,8 @@ async function openPostgresStore(
   };
   // Space that is freed is overwritten by the server's own vacuum, in its own time.
   const overwrite = async (): Promise<void> => undefined;
-  return createStore({ writer, database, sealer, exclusive: false, overwrite, close: end }, opening);
+  const formerKeys = (): readonly Uint8Array[] => formerRequestsKeys(opening.directory);
+  return createStore({ writer, database, sealer, formerKeys, exclusive: false, overwrite, close: end }, opening);
 }
 
 async function migrate(client: pg.Client, { settings, log }: PostgresOptions, now: number): Promise<void> {

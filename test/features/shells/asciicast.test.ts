@@ -43,12 +43,13 @@ test("any bytes, split anywhere, read as a TextDecoder reads them whole", () => 
     0, 0x22, 0x5c, 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbb, 0xbf, 0xc1, 0xc2, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0xf5,
   ];
   const byte = fc.oneof(fc.constantFrom(...edges), fc.nat(255));
+  const ascii = fc.array(fc.nat(127), { maxLength: 12 });
   const character = fc.string({ unit: "binary", maxLength: 2 }).map((text) => [...Buffer.from(text)]);
   const bytes = fc
-    .array(fc.oneof(fc.array(byte, { maxLength: 4 }), character))
+    .array(fc.oneof(fc.array(byte, { maxLength: 4 }), character, ascii))
     .map((parts) => Buffer.from(parts.flat()));
 
-  const property = fc.property(bytes, fc.integer({ min: 1, max: 7 }), (all, step) => {
+  const property = fc.property(bytes, fc.integer({ min: 1, max: 20 }), (all, step) => {
     const cast = newCast();
     const pieces: Buffer[] = [];
     for (let at = 0; at < all.length; at += step) {

@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
+import { acceptKeysFile } from "../../../src/core/files/lost-keys.ts";
 import { eraseOldRecordings } from "../../../src/features/shells/recording/erase.ts";
 import { resetShells, startRecording } from "../../../src/features/shells/recording/index.ts";
 import { closeAbandonedShells } from "../../../src/features/shells/recording/upkeep.ts";
@@ -143,4 +144,21 @@ test("Guarantee (secrets): a recording is erased from the disk after its time, a
   assert.deepEqual([await erasures(), isOnDisk()], [[id], false]);
   assert.deepEqual([await store.shells.get(id), await store.recordings.get(id)], [null, null]);
   assert.equal((await store.recordings.get("sh-open"))?.chunks, 1);
+});
+
+test("a recording outlasts a rotation of the key, for as long as the old key's file is kept", async (t) => {
+  const directory = temporaryDirectory(t);
+  const before = await withStore(t, {}, { directory });
+  await (await openRecorder(before.deps)).finish(exited);
+  const file = await storedFile(before.deps);
+  await before.store.close();
+
+  const oldKey = join(directory, "keys", "requests.key.until-2027-01-01T00-00-00.000Z");
+  renameSync(join(directory, "keys", "requests.key"), oldKey);
+  writeFileSync(acceptKeysFile(directory), "accept new requests.key\n");
+  const { deps } = await withStore(t, {}, { directory });
+  assert.deepEqual(await storedFile(deps), file);
+
+  rmSync(oldKey);
+  await assert.rejects(storedFile(deps), { name: "DamagedRecording" });
 });

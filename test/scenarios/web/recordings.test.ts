@@ -39,11 +39,11 @@ test("watching a recording", async (t) => {
   const { slack, directory } = testEnv;
   const ask = (user: string, text: string) => sendCommand(testEnv, user, text);
 
+  await stage.link(ana, "ana");
+  await stage.link(ben, "ben");
   const incident = await declareIncident(testEnv, "--private P2 a key has leaked");
   await slack.as(ana).command(incident.room, "/ops", "freeze production for 10m because of the leak");
   const privateGrant = requestIn((await waitForPost(testEnv, incident.room, /waits for/)).text) as RequestId;
-  await stage.link(ana, "ana");
-  await stage.link(ben, "ben");
 
   let hash = "";
   await stage.restart(() =>

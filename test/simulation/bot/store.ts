@@ -28,7 +28,7 @@ export async function openStoreInThread(run: BotProcess, { directory, random, co
   });
   const writer = new Writer(worker);
   const sealer = { key: Buffer.alloc(32, 1), random };
-  const ends = { overwrite: () => writer.overwrite(), close: async () => undefined };
+  const ends = { overwrite: () => writer.overwrite(), close: async () => undefined, formerKeys: () => [] };
   return createStore({ writer, database, sealer, exclusive: true, ...ends }, { clock, seal: hashRecord, committed });
 }
 

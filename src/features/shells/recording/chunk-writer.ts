@@ -3,6 +3,7 @@
 import { yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import { withTimeout } from "../../../core/async/timeout.ts";
 import { behindVotes } from "../../../core/async/votes-first.ts";
+import { free } from "../../../core/free-buffer.ts";
 import type { RecordingChunk } from "../../../core/records/recording.ts";
 import { errorMessage } from "../../../core/text/error-message.ts";
 import { compress } from "./compression.ts";
@@ -108,6 +109,7 @@ export class ChunkWriter {
     const refused = await this.#deps.store.transact((tx) => tx.recordings.append(chunks));
 
     const outcome = (await this.#hasRoomAfter(chunks)) ? "stored" : "no-room";
+    for (const { bytes } of chunks) free(bytes);
     return (shell) => (refused.includes(shell) ? "failed" : outcome);
   }
 

@@ -21,10 +21,21 @@ export interface Written {
 
 /** Invalid UTF-8 becomes U+FFFD, as in a `TextDecoder`. The target needs room for `maxBytesPerByte` for each byte. */
 export function writeJsonString(bytes: Uint8Array, target: Uint8Array, start: number): Written {
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const targetWords = new DataView(target.buffer, target.byteOffset, target.length);
+  const { length: size } = bytes;
   let end = start;
   let used = 0;
 
-  while (used < bytes.length) {
+  while (used < size) {
+    const word = used + 4 <= size ? words.getInt32(used, true) : 0;
+    if (isPlainWord(word)) {
+      targetWords.setInt32(end, word, true);
+      end += 4;
+      used += 4;
+      continue;
+    }
+
     const byte = bytes[used] ?? 0;
     if (isPlain[byte] === 1) {
       target[end++] = byte;
@@ -34,16 +45,22 @@ export function writeJsonString(bytes: Uint8Array, target: Uint8Array, start: nu
 
     const length = validLength(bytes, used);
     const isWhole = length === characterLength(byte);
-    const mayGoOn = !isWhole && length > 0 && used + length === bytes.length;
+    const mayGoOn = !isWhole && length > 0 && used + length === size;
     if (mayGoOn) break;
 
     const substitute = isWhole ? escapes[byte] : replacement;
-    if (substitute) end = copy(substitute, 0, substitute.length, target, end);
-    else end = copy(bytes, used, length, target, end);
+    end = substitute ? copy(substitute, 0, substitute.length, target, end) : copy(bytes, used, length, target, end);
     used += Math.max(length, 1);
   }
 
   return { end, used };
+}
+
+/** Tests four bytes at once. A byte's top bit is set if it is not ASCII, or by the borrow of a control character, `"` or `\`. */
+function isPlainWord(word: number): boolean {
+  const quotes = (word ^ 0x22222222) - 0x01010101;
+  const backslashes = (word ^ 0x5c5c5c5c) - 0x01010101;
+  return ((word | (word - 0x20202020) | quotes | backslashes) & 0x80808080) === 0;
 }
 
 /** Returns the end in the target. `set` costs more than this loop for so few bytes. */

@@ -1,6 +1,7 @@
 // Reads a recording's file from its chunks, one chunk at a time.
 
 import { createHash } from "node:crypto";
+import { free } from "../../../core/free-buffer.ts";
 import type { Recording, RecordingFile } from "../../../core/records/recording.ts";
 import { decompress } from "./compression.ts";
 import type { RecordingDeps } from "./deps.ts";
@@ -27,6 +28,7 @@ export async function measureFile(deps: RecordingDeps, recording: Recording): Pr
     for await (const piece of readFile(deps, recording)) {
       hash.update(piece);
       bytes += piece.length;
+      free(piece);
     }
   } catch (error) {
     if (!(error instanceof DamagedRecording)) throw error;
