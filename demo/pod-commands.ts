@@ -12,6 +12,9 @@ export const podCommandRules = (who: string): string =>
       when: { verbs: exec, risks: free-command, ${who} }
       approvals: { count: 2, from: [payments-leads, platform] }
       replaces: two-people
+    - name: watch-recordings # without a rule that names it, not even a shell's holder may
+      when: { verbs: recording, ${who} }
+      allow: true
 `;
 
 export const podCommandsSection = (cluster: string): string => `podCommands:

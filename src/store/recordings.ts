@@ -38,7 +38,13 @@ export function recordingReads({ database, sealer, formerKeys, hasRoomForRecordi
       if (!(row?.encrypted instanceof Uint8Array)) return null;
 
       const decryptWith = (key: Uint8Array) => decryptBytes(chunkContext(shell, position), row.encrypted, key);
-      return decryptWith(sealer.key) ?? formerKeys().map(decryptWith).find((bytes) => bytes !== null) ?? null;
+      return (
+        decryptWith(sealer.key) ??
+        formerKeys()
+          .map(decryptWith)
+          .find((bytes) => bytes !== null) ??
+        null
+      );
     },
   };
 }

@@ -3,7 +3,7 @@
 import { chmodSync, closeSync, openSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
-import { isMainThread, type MessagePort } from "node:worker_threads";
+import type { MessagePort } from "node:worker_threads";
 import type { LRUCache } from "lru-cache";
 import { free } from "../core/free-buffer.ts";
 import { lruCache } from "../core/lru-cache.ts";
@@ -78,7 +78,7 @@ function run(connection: Connection, { sql, params, mustChange }: Statement): St
   }
   const changes = Number(statement.run(...params).changes);
   // These are this thread's own copies, and it collects garbage rarely.
-  for (const param of params) if (param instanceof Uint8Array && !isMainThread) free(param);
+  for (const param of params) if (param instanceof Uint8Array) free(param);
   if (mustChange !== undefined && changes !== mustChange) {
     throw new Conflict(`${changes} rows changed instead of ${mustChange}: ${sql}`);
   }

@@ -1,5 +1,6 @@
 // Tests `countersign migrate`, `move`, `audit` and `doctor` on a real PostgreSQL.
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -34,6 +35,8 @@ const savedOutput = {
   output: { stdout: { text: "ü" } },
 };
 
+const chunk = randomBytes(900_000);
+
 /** A stopped bot's directory with something in most tables, and a checkpoint outside. */
 async function stopped(t: TestContext, records = 1_500) {
   const directory = temporaryDirectory(t);
@@ -56,6 +59,7 @@ async function stopped(t: TestContext, records = 1_500) {
     await tx.outbox.put(sampleMessage());
     await tx.outputs.insert(savedOutput);
     await tx.savedRows.insert({ request: requestId("1"), url: "", expiresAt: 7, tables: [] });
+    for (const position of [0, 1, 2, 3]) await tx.recordings.append([{ shell: "sh-1", position, bytes: chunk }]);
     await tx.jobs.put({ id: "a", kind: "execute", request: requestId("1"), dueAt: 5 });
     await tx.seen.mark("event", Number.MAX_SAFE_INTEGER);
     await tx.settings.set("halted", { by: "U1" });
@@ -138,6 +142,7 @@ test("move copies every table, proves that the record is the same, and puts the 
   assert.deepEqual(await copy.grants.get(requestId("1")), sampleGrant());
   assert.deepEqual(await copy.outputs.get(requestId("1")), savedOutput);
   assert.equal((await copy.savedRows.get(requestId("1")))?.expiresAt, 7);
+  assert.deepEqual(await copy.recordings.chunk("sh-1", 3), chunk);
   assert.deepEqual(await copy.settings.get("halted"), { by: "U1" });
   assert.equal((await copy.transact((tx) => tx.audit.append(sampleEvent()))).seq, 1_500, "and it goes on where it was");
   assert.equal(await copy.transact((tx) => tx.seen.mark("event", 9)), false);

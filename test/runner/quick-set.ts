@@ -197,6 +197,8 @@ export const slowFiles: readonly string[] = [
   "test/features/incidents/earlier-cost.test.ts",
   "test/features/incidents/followers.test.ts",
   "test/features/promotion/policy.test.ts",
+  "test/features/shells/recorder.test.ts",
+  "test/features/shells/recording-upkeep.test.ts",
   "test/features/short-commands/config.test.ts",
   "test/features/watches/alerts/alerts.test.ts",
   "test/features/watches/clusters.test.ts",
