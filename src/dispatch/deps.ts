@@ -66,6 +66,7 @@ export interface Deps {
     | "helm"
     | "access"
     | "limits"
+    | "recordings"
     | "accounts"
     | "reports"
     | "watches"

@@ -19,7 +19,7 @@ export const sha256 = (bytes: Uint8Array): string => createHash("sha256").update
 
 export function recordingDeps(store: Store, clock: Clock, config: Partial<RecordingsConfig> = {}): RecordingDeps {
   const recordings = { keepForMs: 86_400_000, outputMegabytes: 250, totalMegabytes: 2_000, ...config };
-  return { store, clock, log: silent, nudge() {}, channels: { audit: "C1" }, config: { recordings } };
+  return { store, clock, log: silent, nudge() {}, channels: { audit: "C1" }, inForce: () => ({ recordings }) };
 }
 
 export async function withStore(

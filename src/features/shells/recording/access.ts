@@ -26,8 +26,8 @@ export function mayWatch(deps: Deps, person: Person, shell: Shell): boolean {
   return mayRead(deps, person, { verb: recordingVerb, places: [shellPlace(shell)], args: { shell: shell.id } });
 }
 
-export const isExpired = ({ config, clock }: Deps, { end }: Shell): boolean =>
-  end !== null && clock.now() >= end.at + config.recordings.keepForMs;
+export const isExpired = ({ inForce, clock }: Deps, { end }: Shell): boolean =>
+  end !== null && clock.now() >= end.at + inForce().recordings.keepForMs;
 
 /** A shell that was opened, and that the person may know of. */
 export async function findShell(deps: Deps, person: Person, id: string): Promise<Shell | Refusal> {
@@ -77,10 +77,10 @@ function refuseWatching({ clusters }: Deps, { id, target: { cluster } }: Shell):
   );
 }
 
-function refuseMissing({ config }: Deps, id: string): Refusal {
+function refuseMissing({ inForce }: Deps, id: string): Refusal {
   return refuse(
     "no-recording",
-    `There is no recording of ${id}. Recordings are kept for ${formatDuration(config.recordings.keepForMs)}, and are not in backups.`,
+    `There is no recording of ${id}. Recordings are kept for ${formatDuration(inForce().recordings.keepForMs)}, and are not in backups.`,
     "List them: `/ops recordings`",
   );
 }

@@ -5,7 +5,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 
 export interface RecordingDeps extends Pick<Deps, "store" | "clock" | "log" | "nudge"> {
   readonly channels: Pick<Deps["channels"], "audit">;
-  readonly config: Pick<Config, "recordings">;
+  readonly inForce: () => Pick<Config, "recordings">;
 }
 
 export const megabyte = 1_000_000;

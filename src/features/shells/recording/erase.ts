@@ -10,9 +10,9 @@ const recordingsPerRound = 100;
 const bytesPerTransaction = 1024 * 1024;
 
 export async function eraseOldRecordings(deps: RecordingDeps, signal: AbortSignal): Promise<void> {
-  const { store, clock, config } = deps;
+  const { store, clock, inForce } = deps;
 
-  const writtenBefore = clock.now() - config.recordings.keepForMs;
+  const writtenBefore = clock.now() - inForce().recordings.keepForMs;
   for (const { id } of await store.recordings.list({ state: "closed", writtenBefore, limit: recordingsPerRound }))
     if (!signal.aborted) await beginErasure(deps, id);
 

@@ -76,7 +76,7 @@ class ShellRecorder implements Recorder, ChunkSource {
     this.#queue(this.#cast.length - before);
 
     this.#outputBytes += bytes.length;
-    if (this.#outputBytes > this.#deps.config.recordings.outputMegabytes * megabyte) this.#fail("size-limit");
+    if (this.#outputBytes > this.#deps.inForce().recordings.outputMegabytes * megabyte) this.#fail("size-limit");
     return !this.#mustPause();
   }
 

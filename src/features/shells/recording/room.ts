@@ -4,8 +4,8 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { megabyte, type RecordingDeps } from "./deps.ts";
 
 /** No recording is erased to make room, or a holder could push out their own with a flood of output. */
-export async function checkRecordingRoom({ store, config }: RecordingDeps): Promise<Refusal | null> {
-  const { totalMegabytes } = config.recordings;
+export async function checkRecordingRoom({ store, inForce }: RecordingDeps): Promise<Refusal | null> {
+  const { totalMegabytes } = inForce().recordings;
 
   if ((await store.recordings.storedBytes()) >= totalMegabytes * megabyte)
     return refuse(
