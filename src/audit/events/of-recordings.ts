@@ -60,9 +60,9 @@ export const recordingEvents = {
     }),
   },
   "recording.erased": {
-    details: shell,
+    details: { shell: shell.shell },
     required: ["shell"],
     failure: "request.refused",
-    success: botEvent({ code: "recording.erased", details: sampleShell }),
+    success: botEvent({ code: "recording.erased", details: { shell: sampleShell.shell } }),
   },
 } as const satisfies Record<string, EventKind>;

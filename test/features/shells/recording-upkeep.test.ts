@@ -7,9 +7,13 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
+import { recordingsConfig } from "../../../src/config/sections/recordings.ts";
 import { acceptKeysFile } from "../../../src/core/files/lost-keys.ts";
+import { asClusterName } from "../../../src/core/ids.ts";
+import type { Deps } from "../../../src/dispatch/deps.ts";
 import { eraseOldRecordings } from "../../../src/features/shells/recording/erase.ts";
-import { resetShells, startRecording } from "../../../src/features/shells/recording/index.ts";
+import { recordingRecords, resetShells, startRecording } from "../../../src/features/shells/recording/index.ts";
+import { readVerified } from "../../../src/features/shells/recording/read.ts";
 import { closeAbandonedShells } from "../../../src/features/shells/recording/upkeep.ts";
 import { temporaryDirectory } from "../../store/samples.ts";
 import { sampleShell } from "../../store/shell-samples.ts";
@@ -161,4 +165,34 @@ test("a recording outlasts a rotation of the key, for as long as the old key's f
 
   rmSync(oldKey);
   await assert.rejects(storedFile(deps), { name: "DamagedRecording" });
+});
+
+test("Guarantee (audit): a download of another file than the audited one never arrives whole", async (t) => {
+  const { deps, store } = await withStore(t);
+  const recorder = await openRecorder(deps);
+  recorder.output(Buffer.from("the end"));
+  await recorder.finish(exited);
+  const recording = await store.recordings.get(id);
+  assert.ok(recording);
+
+  const sent: Uint8Array[] = [];
+  await assert.rejects(async () => {
+    for await (const piece of readVerified(deps, recording, { bytes: 0, sha256: "another" })) sent.push(piece);
+  }, /changed during its download/);
+  assert.deepEqual(parseCast(Buffer.concat(sent)).events, []);
+});
+
+test("a recording follows its renamed cluster", async (t) => {
+  const { deps, store } = await withStore(t);
+  await (await openRecorder(deps)).finish(exited);
+
+  await store.transact(async (tx) => recordingRecords.rename?.(deps as Deps, tx, () => asClusterName("live")));
+  assert.deepEqual(await recordingRecords.list(deps as Deps, "prod"), []);
+  assert.deepEqual(await recordingRecords.list(deps as Deps, "live"), [{ what: "1 recording", onRename: "follows" }]);
+});
+
+test("a recording does not outlive its grant's request", () => {
+  const written = { keepForMs: 30, outputMegabytes: 1, totalMegabytes: 1 };
+  const keptWith = (requestsMs: number) => recordingsConfig(written, { requestsMs, recordsMs: null, archive: null });
+  assert.deepEqual([keptWith(7).keepForMs, keptWith(90).keepForMs], [7, 30]);
 });

@@ -4,7 +4,6 @@ import { yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import { behindVotes } from "../../../core/async/votes-first.ts";
 import { appendAudit, plainEvent } from "../../../dispatch/api/audit.ts";
 import type { RecordingDeps } from "./deps.ts";
-import { recordingEvent } from "./events.ts";
 
 const recordingsPerRound = 100;
 const bytesPerTransaction = 1024 * 1024;
@@ -27,12 +26,11 @@ export async function eraseOldRecordings(deps: RecordingDeps, signal: AbortSigna
 async function beginErasure(deps: RecordingDeps, id: string): Promise<void> {
   await deps.store.transact(async (tx) => {
     if ((await tx.recordings.get(id))?.state !== "closed") return;
-    const shell = await tx.shells.get(id);
     // Its end is not in the audit log yet.
-    if (shell?.state === "open") return;
+    if ((await tx.shells.get(id))?.state === "open") return;
 
-    const fields = { actor: null, details: { shell: id } };
-    const event = shell ? recordingEvent("recording.erased", shell, fields) : plainEvent("recording.erased", fields);
+    // The grant's request and its incident may be pruned by now, so the event names nothing of them.
+    const event = plainEvent("recording.erased", { actor: null, details: { shell: id } });
     await appendAudit(tx, event, deps.channels.audit);
     await tx.recordings.setState(id, "erased");
     await tx.shells.remove(id);

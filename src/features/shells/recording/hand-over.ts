@@ -1,15 +1,14 @@
 // Gives a person a recording, after checking all of it against the audit log and recording the hand-over.
 
-import { createHash } from "node:crypto";
 import type { Download } from "../../../core/http/route.ts";
 import type { Person } from "../../../core/person.ts";
-import { type Recording, type RecordingFile, recordingFileName } from "../../../core/records/recording.ts";
+import { recordingFileName } from "../../../core/records/recording.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { appendAudit, type EventFields } from "../../../dispatch/api/audit.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { findRecording } from "./access.ts";
 import { recordingEvent } from "./events.ts";
-import { DamagedRecording, measureFile, readFile } from "./read.ts";
+import { measureFile, readVerified } from "./read.ts";
 
 /** The caller must have used up a fresh proof of this person. The policy is asked again. */
 export async function handOverRecording(deps: Deps, id: string, to: Person): Promise<Download | Refusal> {
@@ -33,21 +32,6 @@ export async function handOverRecording(deps: Deps, id: string, to: Person): Pro
 
   await record({ details: { ...file } });
   return { name: recordingFileName(id), bytes: stored.bytes, content: readVerified(deps, recording, file) };
-}
-
-/** The store may change after the check. The last piece is held back until the hash matches, so only the right file arrives whole. */
-async function* readVerified(deps: Deps, recording: Recording, { sha256 }: RecordingFile): AsyncGenerator<Uint8Array> {
-  const hash = createHash("sha256");
-  let held: Uint8Array = new Uint8Array();
-
-  for await (const piece of readFile(deps, recording)) {
-    hash.update(piece);
-    yield held;
-    held = piece;
-  }
-
-  if (hash.digest("hex") !== sha256) throw new DamagedRecording(`${recording.id} changed during its download`);
-  yield held;
 }
 
 function refuseDamaged(id: string): Refusal {

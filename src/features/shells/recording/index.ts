@@ -1,6 +1,5 @@
 // What the rest of the feature uses of recordings.
 
-export type { ShellEnd } from "./close.ts";
 export { recordingRecords } from "./cluster-records.ts";
 export { recordingsPort } from "./port.ts";
 export { type Recorder, startRecording } from "./recorder.ts";

@@ -6,7 +6,7 @@ import type { Recording, RecordingFile } from "../../../core/records/recording.t
 import { decompress } from "./compression.ts";
 import type { RecordingDeps } from "./deps.ts";
 
-export class DamagedRecording extends Error {
+class DamagedRecording extends Error {
   override readonly name = "DamagedRecording";
 }
 
@@ -37,4 +37,23 @@ export async function measureFile(deps: RecordingDeps, recording: Recording): Pr
   }
 
   return bytes === 0 ? null : { bytes, sha256: hash.digest("hex") };
+}
+
+/** The store may change after `measureFile`. The last piece is held back until the hash matches, so only the right file arrives whole. */
+export async function* readVerified(
+  deps: RecordingDeps,
+  recording: Recording,
+  { sha256 }: RecordingFile,
+): AsyncGenerator<Uint8Array> {
+  const hash = createHash("sha256");
+  let held: Uint8Array = new Uint8Array();
+
+  for await (const piece of readFile(deps, recording)) {
+    hash.update(piece);
+    yield held;
+    held = piece;
+  }
+
+  if (hash.digest("hex") !== sha256) throw new DamagedRecording(`${recording.id} changed during its download`);
+  yield held;
 }

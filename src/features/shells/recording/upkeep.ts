@@ -2,6 +2,7 @@
 
 import { type Tx, unlimited } from "../../../core/ports/store.ts";
 import { errorMessage } from "../../../core/text/error-message.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
 import { closeFromStore, stopAppending } from "./close.ts";
 import type { RecordingDeps } from "./deps.ts";
 import { eraseOldRecordings } from "./erase.ts";
@@ -10,20 +11,30 @@ const maxPauseMs = 30_000;
 const minPauseMs = 1_000;
 
 /** For the hook `run`. Never rejects. */
-export async function keepRecordings(deps: RecordingDeps, signal: AbortSignal): Promise<void> {
-  const { clock, log } = deps;
+export async function keepRecordings(deps: Deps, signal: AbortSignal): Promise<void> {
+  const { clock, log, inForce } = deps;
+  let hasLeftovers = true;
 
   while (!signal.aborted) {
     let pauseMs = maxPauseMs;
     try {
-      const nextLeaseEnd = await closeAbandonedShells(deps);
-      await eraseOldRecordings(deps, signal);
-      pauseMs = Math.min(Math.max(nextLeaseEnd - clock.now(), minPauseMs), maxPauseMs);
+      // A bot without shells asks its store nothing.
+      if (hasLeftovers || inForce().access.roles.some(({ recorded }) => recorded)) {
+        const nextLeaseEnd = await closeAbandonedShells(deps);
+        await eraseOldRecordings(deps, signal);
+        hasLeftovers = await hasShells(deps);
+        pauseMs = Math.min(Math.max(nextLeaseEnd - clock.now(), minPauseMs), maxPauseMs);
+      }
     } catch (error) {
       log.warn("recordings could not be closed or erased", { why: errorMessage(error) });
     }
     await clock.wait(pauseMs, signal);
   }
+}
+
+async function hasShells({ store }: RecordingDeps): Promise<boolean> {
+  const shells = await store.shells.list({ states: ["open", "ended"], limit: 1 });
+  return shells.length > 0 || (await store.recordings.storedBytes()) > 0;
 }
 
 /** Returns when the first lease of the other open shells ends. */
