@@ -1,6 +1,7 @@
 // Closes the shells of dead replicas, and erases old recordings. Every replica does this.
 
 import { type Tx, unlimited } from "../../../core/ports/store.ts";
+import { isRecordedRole } from "../../../core/records/recorded-access.ts";
 import { errorMessage } from "../../../core/text/error-message.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { closeFromStore, stopAppending } from "./close.ts";
@@ -19,7 +20,7 @@ export async function keepRecordings(deps: Deps, signal: AbortSignal): Promise<v
     let pauseMs = maxPauseMs;
     try {
       // A bot without shells asks its store nothing.
-      if (hasLeftovers || inForce().access.roles.some(({ recorded }) => recorded)) {
+      if (hasLeftovers || inForce().access.roles.some(isRecordedRole)) {
         const nextLeaseEnd = await closeAbandonedShells(deps);
         await eraseOldRecordings(deps, signal);
         hasLeftovers = await hasShells(deps);
