@@ -28,7 +28,7 @@ const rules = [
   { name: "all", when: { actions: ["read", "own"] }, allow: true },
   { name: "wildcards", when: { verbs: ["*", "record*"], actions: "read" }, allow: true },
   { name: "changes", when: { actions: "change" }, approvals: { count: 1, from: "engineers" } },
-  { name: "auditors", when: { verbs: "recording", groups: "payments-leads", namespaces: "shop" }, allow: true },
+  { name: "auditors", when: { verbs: "recording", subjects: ben, namespaces: "shop" }, allow: true },
 ];
 const secret = "the-printed-secret";
 const [whole, elsewhere, removed, open, changed, hidden] = ["1", "2", "3", "4", "5", "6"].map((n) => `sh-000000${n}`);
