@@ -8,9 +8,9 @@ import type { Shell } from "../../../core/records/shell.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { Target } from "../../../core/verbs/params.ts";
-import { Visibility } from "../../../dispatch/api/incidents.ts";
 import { mayRead } from "../../../dispatch/api/reads.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
+import { findHiddenGrants } from "./private-shells.ts";
 
 export const shellPlace = ({ target: { cluster, namespace } }: Shell): Target => ({
   kind: "namespace",
@@ -35,7 +35,7 @@ export async function findShell(deps: Deps, person: Person, id: string): Promise
   if (shell === null || shell.state === "waiting" || shell.state === "confirmed" || isExpired(deps, shell))
     return refuseMissing(deps, id);
 
-  const hidden = await new Visibility(deps, { person, channelId: "" }).hidden([shell.grant]);
+  const hidden = await findHiddenGrants(deps, { person, channelId: "" }, [shell]);
   const incident = hidden.get(shell.grant);
   if (incident === undefined) return shell;
   return refuse("no-recording", `${id} belongs to the private incident ${incident}.`, "Ask a member to invite you.");

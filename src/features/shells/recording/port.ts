@@ -5,11 +5,11 @@ import type { Person } from "../../../core/person.ts";
 import { unlimited } from "../../../core/ports/store.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
-import { Visibility } from "../../../dispatch/api/incidents.ts";
 import { isOwner } from "../../../dispatch/api/output.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { ListedShell, Recordings } from "../model/recordings.ts";
 import { findRecording, findShell, isExpired, mayWatch, shellPlace } from "./access.ts";
+import { findHiddenGrants } from "./private-shells.ts";
 
 export function recordingsPort(deps: Deps, person: Person): Recordings {
   return {
@@ -30,6 +30,10 @@ async function listShells(deps: Deps, context: CommandContext): Promise<readonly
   const decided = await mapInSlices(kept, (shell) => ({ shell, mayWatch: mayWatch(deps, person, shell) }));
   const listed = decided.filter((item) => item.mayWatch || isOwner(item.shell.holder, person));
 
-  const hidden = await new Visibility(deps, context).hidden(listed.map(({ shell }) => shell.grant));
+  const hidden = await findHiddenGrants(
+    deps,
+    context,
+    listed.map(({ shell }) => shell),
+  );
   return listed.filter(({ shell }) => !hidden.has(shell.grant));
 }
