@@ -12,6 +12,7 @@ import { endGrant, restoreGrantJobs, watchGrant } from "./expiry-jobs.ts";
 import { createTokenBeforeBinding } from "./make-token.ts";
 import { membershipEffect } from "./membership.ts";
 import { grantsPort } from "./port.ts";
+import { withWayToValues } from "./secret-values.ts";
 import { offerGrant } from "./streams/offer.ts";
 import { activateGrant, readActivation, syncGrantWithRequest } from "./sync-with-request.ts";
 import { watchAccess } from "./watch-access.ts";
@@ -42,6 +43,7 @@ export const accessFeature: Feature = {
     "grant-end": ({ deps }, job) => endGrant(deps, job),
   },
   afterRefusal: offerGrant,
+  afterRead: (_deps, read, answer) => withWayToValues(read, answer),
   start: restoreGrantJobs,
   onRestore: resetGrantsAfterRestore,
   clusterRecords: grantRecords,

@@ -44,7 +44,7 @@ export async function listServingRoles(
   return serving.length === 0 && unread !== null ? unread : serving.toSorted(byBreadth);
 }
 
-function byBreadth(a: ServingRole, b: ServingRole): number {
+export function byBreadth(a: ServingRole, b: ServingRole): number {
   const other = measureBreadth(b);
   const differences = measureBreadth(a).map((value, at) => value - (other[at] ?? 0));
   return differences.find((difference) => difference !== 0) ?? 0;
