@@ -46,6 +46,8 @@ export type RefusalCause =
   | "login-lacks-right"
   | "log-removed"
   | "manual-freeze"
+  /** The line has a loop, a variable or an inner command. */
+  | "needs-shell"
   | "no-answer"
   | "no-answer-from-token-endpoint"
   | "no-credential"

@@ -25,6 +25,7 @@ test("one command is left, and what stood around it is named", () => {
     ["helm get values a > a.yaml; echo done", "helm get values a", "> a.yaml", "echo done"],
     ["KUBECONFIG=eu kubectl delete pod a", "kubectl --kubeconfig=eu delete pod a"],
     ["kubectl annotate es a at=$(date +%s)", "kubectl annotate es a at=5"],
+    ["kustomize build a | kubectl apply -f - -n b", "kubectl apply -f - -n b", "kustomize build a |"],
     ["cat a.sql | kubectl exec -i db -- psql", "kubectl exec -i db -- psql < a.sql"],
   ]) {
     const { text, leftOut } = read(line);
@@ -51,6 +52,41 @@ test("Guarantee (phrases): a variable or a placeholder in a pasted line is never
     for (const line of [`kubectl set env a TAG=${blank}`, `helm upgrade a --set "tag=${blank}"`])
       assert.ok(read(line).message.includes(`“${blank}”`), line);
   assert.equal(read("kubectl logs <pod> -n a").choices[0].command, "get pods -n a");
+});
+
+test("nobody is asked to fill in a credential", () => {
+  for (const line of [
+    "kubectl create secret generic a --from-literal=password=$VALUE",
+    'helm upgrade a b/c --set "auth.clientSecret=$(cat a)"',
+    "kubectl get pods --token <yours>",
+    "kubectl set env a B=$GITHUB_TOKEN",
+  ])
+    assert.match(read(line).hint, /^Never fill in a password/, line);
+  assert.match(read("kubectl describe secret $SECRET").hint, /^Fill in/);
+});
+
+test("a loop or a condition is declined whole", () => {
+  for (const line of [
+    "for a in b c; do kubectl get pods -l app=$a; done",
+    "# all of them\nfor a in $(kubectl get ns -o name)\ndo\n  helm list -n $a\ndone",
+    "for ((i=0; i<3; i++)); do kubectl exec a -- date; done",
+    "NS=a; until kubectl get ns $NS; do sleep 1; done",
+    "kubectl get pods -o name | while read a; do kubectl delete $a; done",
+    "kubectl cordon a && for b in c; do kubectl delete pod c; done",
+    "if kubectl get ns a; then kubectl delete ns a; fi",
+  ])
+    assert.match(read(line).message, /runs no (loops|conditions)/, line);
+});
+
+test("a loop that is only text is no loop", () => {
+  for (const line of [
+    "kubectl exec a -- sh -c 'for a in b; do date; done'",
+    "kubectl apply -f - <<EOF\ndata:\n  run: |\n    for a in b; do date; done\nEOF",
+    "kubectl delete pod a because it hangs; while we do that nothing gets done",
+    "note we ran; for a in b; do kubectl delete pod a; done",
+    "if flux is stuck then restart it",
+  ])
+    assert.doesNotMatch(read(line)?.message ?? "", /runs no/, line);
 });
 
 test("a quoted pattern of a read is no placeholder", () => {

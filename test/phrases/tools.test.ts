@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import { tokenize } from "../../src/language/parse/tokens.ts";
+import { findHelpCommand } from "../../src/language/parse/tools/help.ts";
 import { translate } from "../../src/language/parse/tools/translate.ts";
 
 const lines = {
@@ -43,6 +44,12 @@ const lines = {
   "argocd app set b --sync-policy none --for 8h": "suspend application/b --for 8h",
   "argocd app logs b --tail 5 -c d --namespace e": "logs application/b --tail 5 --container d",
   "argocd app actions run b pause --kind Deployment": "apps --kind argocd",
+  "oc adm drain b --ignore-daemonsets": "drain b --ignore-daemonsets",
+  "oc adm top nodes": "top nodes",
+  "oc adm groups new b": "help",
+  "oc policy add-role-to-user view b": "help",
+  "oc rollout undo deploy/b": "rollback deploy/b",
+  "kubectl delete -k b": "help delete",
   "helm version": "helm list",
   "logs b --tial 5": undefined,
   "roll b back": undefined,
@@ -73,4 +80,45 @@ test("a line that suspends for good is told when the suspension ends, and how to
   for (const line of ["argocd app set b --sync-policy manual", "flux suspend hr b"])
     assert.match(translate(tokenize(line), verbs).note, /ends by itself after 1h.*--for 8h/);
   assert.equal(translate(tokenize("argocd app set b --sync-policy auto"), verbs).note, "");
+});
+
+test("a refresh gets a button for the app of the line, in its cluster and namespace", () => {
+  const offered = (line) => translate(tokenize(`argocd app ${line}`), verbs).sideEffect?.command;
+  assert.match(
+    offered("get b --refresh -N a --kube-context eu"),
+    /^patch application\/b .*normal.* -n a --cluster eu$/,
+  );
+  assert.match(offered("diff a/b --refresh --hard-refresh"), /^patch a\/application\/b .*hard/);
+  assert.match(offered("get b -o yaml --hard-refresh=true"), /^patch application\/b .*hard/);
+  for (const line of ["get b", "get b --refresh=false"]) assert.equal(offered(line), undefined);
+});
+
+test("nobody is told to attach a folder", () => {
+  const noteOf = (line) => translate(tokenize(`kubectl ${line}`), verbs).note;
+  for (const line of ["apply -k a/b", "diff --kustomize=.", "create -k a", "get -k a"])
+    assert.match(noteOf(line), /kubectl kustomize/, line);
+  for (const line of ["apply -f a/", "apply -Rf .", "diff -f a.yaml -f ../b"])
+    assert.match(noteOf(line), /Join the files/, line);
+  for (const line of ["apply -f a/b.yaml", "apply -f -", "apply -f https://a.example/b"])
+    assert.doesNotMatch(noteOf(line), /folder/, line);
+});
+
+test("--help and -h give the help of the verb that the line would become", () => {
+  for (const [line, command] of [
+    ["kubectl logs --help", "help logs"],
+    ["k -n a delete pod b -h", "help delete"],
+    ["kubectl rollout restart deploy --help", "help restart"],
+    ["kubectl scale --help", "help scale"],
+    ["kubectl exec -h", "help exec"],
+    ["argocd app sync --help", "help sync"],
+    ["flux get ks -h", "help apps"],
+    ["helm get values --help", "help helm values"],
+    ["gh run rerun --help", "help workflow rerun"],
+    ["kubectl --help", "help"],
+    ["argocd login --help", null],
+    ["kubectl exec b -- df -h", null],
+    ["kubectl top pods|sort -h", null],
+    ["kubectl delete pod b because -h hangs", null],
+  ])
+    assert.equal(findHelpCommand(line, verbs), command, line);
 });

@@ -36,6 +36,7 @@ test("Guarantee (phrases): A line of argocd takes its workload from the app's ow
   const expected = [
     ["actions run checkout restart --kind Deployment", /restart production:marketing\/deployment\/website/],
     ["logs checkout --tail 2", /logs production:marketing\/deployment\/website/],
+    ["logs payments --kind Deployment --name website", /logs production:marketing\/deployment\/website/],
     ["actions run payments restart --resource-name banner", /restart production:marketing\/deployment\/banner/],
     ["actions run payments restart --all", /has 2 workloads/],
     ["actions run checkout restart --resource-name checkout", /lists no workload/],

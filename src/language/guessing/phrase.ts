@@ -1,8 +1,8 @@
 // Replies to a phrase in ordinary English, and to the command line of another tool.
 
-import { formatHint, joinLines } from "../../core/hint.ts";
+import { joinLines } from "../../core/hint.ts";
 import type { Reply } from "../../core/ports/surface.ts";
-import { asOffer, hintOf, isOffer, isRefusal, type Refusal, refuse, withDetail, withHint } from "../../core/refusal.ts";
+import { asOffer, hintOf, isOffer, isRefusal, type Refusal, refuse, withHint } from "../../core/refusal.ts";
 import { escapedText, orCommands } from "../../core/verbs/command-text.ts";
 import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
@@ -15,7 +15,8 @@ import { wholeText } from "../parse/next-command.ts";
 import { parse } from "../parse/parse.ts";
 import { splitAtBecause } from "../parse/quoted.ts";
 import { tokenize } from "../parse/tokens.ts";
-import { type Translated, translate } from "../parse/tools/translate.ts";
+import { findHelpCommand } from "../parse/tools/help.ts";
+import { translate } from "../parse/tools/translate.ts";
 import { replyForAppWorkload } from "./app-workload.ts";
 import type { Suggestion } from "./candidates/nearest.ts";
 import { rankWithEntries, rankWithNearest } from "./candidates/rank.ts";
@@ -25,8 +26,10 @@ import { replyWithManifest } from "./manifests/reply.ts";
 import { exactCommands } from "./names/exact-commands.ts";
 import { type Asker, findAsker } from "./names/resolution.ts";
 import { noMatch, type Understood, understand } from "./phrases/understand.ts";
-import { type Guess, leftOutNote, quote, replyToGuess, toChoices } from "./reply.ts";
+import { type Guess, leftOutNote, offerNearest, quote, replyToGuess, toChoices } from "./reply.ts";
+import { terminalNote } from "./terminal.ts";
 import { checkHasTarget, refuseWish } from "./wish.ts";
+import { withButton, withNote } from "./with-note.ts";
 
 export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCommand): Promise<Reply | null> {
   const { verbs } = commandDeps.deps;
@@ -35,6 +38,9 @@ export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCo
   const [, topic] = /^([a-z][a-z -]*?) (?:--help|-h)$/.exec(typedPhrase(failed)) ?? [];
   if (topic !== undefined && verbs.has(topic))
     return replyToGuess({ ...failed, verbs, code: "unknown-flag" }, { commands: [`help ${topic}`], isSure: true });
+  const help = findHelpCommand(typedPhrase(failed), verbs);
+  if (help !== null)
+    return replyToGuess({ ...failed, verbs, code: "unknown-flag" }, { commands: [help], isSure: true });
   const form = failed.code === null ? null : await replyWithManifest(commandDeps, failed);
   if (form !== null) return form;
   const translated =
@@ -42,16 +48,15 @@ export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCo
   if (translated?.workload !== undefined)
     return replyForAppWorkload(commandDeps, failed, { ...translated, workload: translated.workload });
   if (translated === null || isSameLine(translated.command, failed, verbs)) return null;
-  const { command, note, isInstead } = translated;
-  if (isInstead) return refusal(offerNearest(translated));
-  const asker = await findAsker(commandDeps, failed.input.origin);
-  return asker && replyWithResolvedGuess(asker, failed, { commands: [command], isSure: true, note });
-}
 
-function offerNearest({ command, note, advice }: Translated): Refusal {
-  const message = formatHint([note, advice ?? []]);
-  const offer = asOffer(refuse("no-such-verb", message, "", [{ label: command, command }]));
-  return advice === undefined ? offer : withDetail({ kind: "bare-message", message: note }, offer);
+  const { command, worksInTerminal, sideEffect } = translated;
+  const terminal = worksInTerminal ? terminalNote(commandDeps.deps, failed.input.origin) : "";
+  if (translated.isInstead) return withNote(refusal(offerNearest(translated)), terminal);
+
+  const note = `${translated.note} ${terminal}`.trim();
+  const asker = await findAsker(commandDeps, failed.input.origin);
+  const reply = asker && (await replyWithResolvedGuess(asker, failed, { commands: [command], isSure: true, note }));
+  return reply && sideEffect ? withButton(reply, sideEffect) : reply;
 }
 
 /** Returns null unless the phrase asks for one of the company's named queries or commands. */

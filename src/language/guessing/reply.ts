@@ -1,13 +1,24 @@
 // Replies to text that is not an exact command: runs the read that it means, or offers commands as buttons.
 
-import { joinLines } from "../../core/hint.ts";
+import { formatHint, joinLines } from "../../core/hint.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
-import { asOffer, type Choice, hintFields, hintOf, isRefusal, type Refusal, withHint } from "../../core/refusal.ts";
+import {
+  asOffer,
+  type Choice,
+  hintFields,
+  hintOf,
+  isRefusal,
+  type Refusal,
+  refuse,
+  withDetail,
+  withHint,
+} from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { escapedText, orCommands, sentence } from "../../core/verbs/command-text.ts";
 import type { Parsed, Verbs } from "../../dispatch/resolve/parsed.ts";
 import { parse } from "../parse/parse.ts";
+import type { Translated } from "../parse/tools/translate.ts";
 
 export interface Guess {
   /** The likeliest first. */
@@ -56,6 +67,13 @@ function offerRefusal(code: RefusalCode, { commands, isSure, note = "" }: Guess)
     ...hintFields(note),
     choices: toChoices(offered),
   });
+}
+
+/** Declines another tool's line. */
+export function offerNearest({ command, note, advice }: Translated): Refusal {
+  const message = formatHint([note, advice ?? []]);
+  const offer = asOffer(refuse("no-such-verb", message, "", [{ label: command, command }]));
+  return advice === undefined ? offer : withDetail({ kind: "bare-message", message: note }, offer);
 }
 
 /** Quotes people's words. Backticks are replaced, so that the text can't look like a command from the bot. */

@@ -126,6 +126,7 @@ export const wouldBeMisread = (parsed: Parsed, input: CommandInput): boolean =>
 /** `alerts for checkout` would look for the word “for”. */
 function hasStopWords({ action, typed }: Parsed, { text }: CommandInput): boolean {
   if (action.kind !== "read" && action.name !== "silence") return false;
+  if (action.name === "help" && typed.verb?.toLowerCase() === "logs") return false;
   for (const key in typed) {
     const place = action.params[key]?.place;
     if ((place === "rest" || place === "word") && stopWordPattern.test(typed[key] ?? ""))

@@ -1,8 +1,11 @@
-// Adds a sentence about how a line was read to any kind of reply.
+// Adds to a reply how its line was read: a sentence, or a button for the part that was left out.
 
 import { joinLines } from "../../core/hint.ts";
+import type { Part } from "../../core/messages/message.ts";
 import type { Form, Reply } from "../../core/ports/surface.ts";
 import { hintOf, type Refusal, withHint } from "../../core/refusal.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import type { SideEffect } from "../parse/tools/line.ts";
 
 export function withNote(reply: Reply, note: string): Reply {
   if (note === "") return reply;
@@ -18,6 +21,16 @@ export function withNote(reply: Reply, note: string): Reply {
     case "nothing":
       return reply;
   }
+}
+
+/** A read that was refused gets no button. */
+export function withButton(reply: Reply, { note, label, command }: SideEffect): Reply {
+  if (reply.kind !== "message") return reply;
+  const offer: readonly Part[] = [
+    { kind: "small", text: [note] },
+    { kind: "buttons", buttons: [{ action: "run-command", label, value: escapedText(command) }] },
+  ];
+  return { ...reply, message: { ...reply.message, parts: [...reply.message.parts, ...offer] } };
 }
 
 const refusalWithNote = (refusal: Refusal, note: string): Refusal =>

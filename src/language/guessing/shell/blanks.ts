@@ -1,6 +1,7 @@
 // Finds what only the person's shell or the person can fill in: variables, placeholders and inner commands.
 
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, withCause } from "../../../core/refusal.ts";
+import { isSecretName } from "../../../core/secrets/secret-names.ts";
 import { quote, toChoices } from "../reply.ts";
 import { withoutQuotedPatterns } from "./patterns.ts";
 import { asTyped, beforeDashes, findAll, greater, less, replaceExpanded, substitution, tool } from "./syntax.ts";
@@ -9,6 +10,7 @@ const placeholder = `${less}(?!(?:none|unknown|pending)${greater})[a-z](?:[\\w .
 const template = /(?<=[\s/])\{\{\s*[$.]?[\w.]+\s*\}\}/.source;
 const variable = /\$\{[^{}]+\}|\$[a-z_]\w*/.source;
 const innerCommand = `${substitution}|\`(?:${tool}|date\\b)[^\`]*\``;
+const anyBlank = `${innerCommand}|${variable}|${template}|${placeholder}`;
 
 /** Runbooks use the time for a value that must differ from the last one. */
 export function withTime(text: string, now: number): string {
@@ -28,24 +30,45 @@ export function checkNoBlanks(text: string): Refusal | null {
   const forPod = text.slice(head.length).replaceAll(/"[^"]*"/g, "");
   const blanks = [...found, ...findAll(replaceExpanded, forPod, placeholder)].map(asTyped);
   if (blanks.length === 0) return null;
+
+  const message = `Nothing was run. The bot has no shell and no value for ${quote(blanks)}.`;
   const inner = blanks.flatMap((blank) => /^(?:\$\(|`)\s*((?:kubectl|k|oc) (?:.* )?get .*).$/s.exec(blank)?.[1] ?? []);
-  return refuse(
-    "missing-argument",
-    `Nothing was run. The bot has no shell and no value for ${quote(blanks)}.`,
-    `Fill in ${blanks.length === 1 ? "the value" : "the values"} and send the line again. Text that is meant as it stands goes in single quotes.`,
-    toChoices(inner.length > 0 ? inner : listCommands(head, blanks)),
+  const fillIn = `Fill in ${blanks.length === 1 ? "the value" : "the values"} and send the line again. Text that is meant as it stands goes in single quotes.`;
+  if (found.some((blank) => standsForCredential(blank, head))) {
+    const refusal = refuse("missing-argument", message, noCredential);
+    // From a terminal, a new Secret's value does not pass through Slack.
+    return /\screate secret\s/.test(head) ? withCause("needs-shell", refusal) : refusal;
+  }
+
+  const reads = toChoices(inner.length > 0 ? inner : listCommands(head, blanks));
+  const refusal = refuse("missing-argument", message, fillIn, reads);
+  // No shell fills in `<pod>` either.
+  return blanks.some((blank) => /^[$`]/.test(blank)) ? withCause("needs-shell", refusal) : refusal;
+}
+
+const noCredential = "Never fill in a password or a token: it would pass through Slack. Any other value is fine.";
+
+/** Goes by the flag or the key before it, and by its own name. `$SECRET` and `$KEY` mostly name a Secret and its key. */
+function standsForCredential(blank: string, text: string): boolean {
+  const before = text.split(blank).slice(0, -1);
+  const keys = before.flatMap((part) => /(?:\s(--[\w-]+)\s+|([\w.-]+)=)["“]?$/.exec(part.slice(-300))?.slice(1) ?? []);
+  const ownName = /^(?:\$\{?|<)([\w -]+)[}>]?$/.exec(asTyped(blank))?.[1];
+  return [...keys, ownName].some(
+    (name) => name !== undefined && isSecretName(name) && !/^(?:secret|key)s?$/i.test(name),
   );
 }
+
+/** Puts a word in place of each blank, to see what the line would become. */
+export const withBlanksFilled = (text: string): string => replaceExpanded(text, anyBlank, () => "value");
 
 /** A shell puts its variables into a quoted pattern too, but leaves `<nil>` and `{{ x }}` as they are. */
 function findBlanks(text: string): readonly string[] {
   const expanded = `${innerCommand}|${variable}`;
-  const any = `${expanded}|${template}|${placeholder}`;
   const blanks = new Set([
     ...findAll(replaceExpanded, text, expanded),
-    ...findAll(replaceExpanded, withoutQuotedPatterns(text), any),
+    ...findAll(replaceExpanded, withoutQuotedPatterns(text), anyBlank),
   ]);
-  return findAll(replaceExpanded, text, any).filter((found) => blanks.has(found));
+  return findAll(replaceExpanded, text, anyBlank).filter((found) => blanks.has(found));
 }
 
 const lists: readonly (readonly [RegExp, string])[] = [

@@ -3,6 +3,7 @@
 import { asOffer, type Refusal, refuse } from "../../../core/refusal.ts";
 import { leftOutNote, toChoices } from "../reply.ts";
 import { checkNoBlanks, withTime } from "./blanks.ts";
+import { checkNoScript } from "./scripts.ts";
 import {
   ampersand,
   asTyped,
@@ -35,6 +36,8 @@ export function readShellLine(slackText: string, now: number): Unwrapped | Refus
   if (typed.includes("```")) return null;
   // The bot's own reads take no shell syntax, but people copy a comment with them.
   if (/^(?:get|describe|logs|top|events) .* # /s.test(typed)) return { text: withoutComments(typed), leftOut: [] };
+  const script = checkNoScript(withoutComments(typed));
+  if (script !== null) return script;
   const line = unwrap(withoutComments(typed));
   // A script for a pod keeps its comments and lines.
   if (line === null || (hasDashes(line.text) && new RegExp(`${hereDocument}|\\s--\\s+\``).test(typed))) return null;

@@ -28,6 +28,8 @@ const wrappers: readonly RegExp[] = [
   // `watch flux --for 1h` is the bot's own command about a namespace.
   new RegExp(`^(?<around>${watch})\\s+(?!\\w+\\s+(?:--)?(?:until|for|topics|selector|cluster)\\b)(?<inner>.*)$`, "s"),
   /^(?<around>sudo(?: -E)?|time|timeout \d+[sm]?)\s+(?<inner>.*)$/s,
+  // The program makes the manifest that kubectl reads.
+  /^(?<around>(?:kustomize|envsubst|sed|curl)\s[^\n]*\|)\s*(?<inner>[^|]*\s(?:-f|--filename)[ =]?-(?:\s[^|]*)?)$/,
   /^(?<around>(?:export )?\w+=)"?\$\((?<inner>(?:[^()]|\([^()]*\))*)\)"?$/s,
 ];
 

@@ -1,11 +1,13 @@
 // Translates the command lines of argocd.
 
+import { escapeValue } from "../../../core/verbs/value-quoting.ts";
 import {
   alwaysOff,
   flagValue,
   harmless,
   implied,
   type Line,
+  type SideEffect,
   suspensionNote,
   type Tool,
   type Translation,
@@ -38,6 +40,22 @@ const workloadFilter = (line: Line, nameFlag: string): WorkloadFilter => ({
   name: flagValue(line, nameFlag) ?? "",
 });
 
+/** Argo CD's server does the same: it sets this annotation, which the controller removes after it has compared. */
+function refresh(line: Line): SideEffect | null {
+  const isOn = (name: string): boolean => flagValue(line, name) === null || flagValue(line, name) === "true";
+  if (!isOn("refresh") && !isOn("hard-refresh")) return null;
+
+  const isHard = isOn("hard-refresh");
+  const patch = { metadata: { annotations: { "argocd.argoproj.io/refresh": isHard ? "hard" : "normal" } } };
+  const start = ofApp("patch {}")(line);
+  if (start === null) return null;
+  return {
+    note: "This is Argo CD's last comparison. A refresh is a change, and may start an automated sync.",
+    label: isHard ? "Request a hard refresh" : "Request a refresh",
+    command: `${start} --type merge --patch ${escapeValue(JSON.stringify(patch))}`,
+  };
+}
+
 const reads: readonly Translation[] = [
   { typed: "app|apps list|ls", command: "apps --kind argocd" },
   {
@@ -46,12 +64,19 @@ const reads: readonly Translation[] = [
       const [name, namespace] = (line.words[0] ?? "").split("/").reverse();
       return isWhole(line) ? `get applications.argoproj.io ${name} ${namespace ? `-n ${namespace}` : ""}` : null;
     },
+    sideEffect: refresh,
   },
-  { typed: "app get|resources|status", command: ofApp("apps {} --objects"), flags: implied("show-operation") },
+  {
+    typed: "app get|resources|status",
+    command: ofApp("apps {} --objects"),
+    flags: implied("show-operation"),
+    sideEffect: refresh,
+  },
   {
     typed: "app diff",
     command: ofApp("apps {} --objects"),
     note: "It shows which objects differ from Git. Only Argo CD's own server knows the fields.",
+    sideEffect: refresh,
   },
   { typed: "app wait", command: ofApp("apps {} --objects"), note: "The bot does not wait: this is the state now." },
   { typed: "app history", command: ofApp("apps {} --history") },
@@ -140,6 +165,7 @@ export const argocd: Tool = {
       command: "apps --kind argocd",
       instead:
         "The bot can't call Argo CD's server. It reads applications from the cluster, and needs no login for it.",
+      isFinal: true,
     },
   ],
 };

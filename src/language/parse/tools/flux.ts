@@ -122,11 +122,12 @@ export const flux: Tool = {
     },
     { typed: "events", command: "events", note: "These are the events of all objects, not only of Flux's." },
     { typed: "logs", command: logs, flags: { ...implied("A all-namespaces"), n: () => null, namespace: () => null } },
-    { typed: "build|diff", command: "apps --kind flux", instead: "The bot can't read your files." },
+    { typed: "build|diff", command: "apps --kind flux", instead: "The bot can't read your files.", isFinal: true },
     {
       typed: "bootstrap|install|uninstall|create|delete",
       command: "help apply",
       instead: "The bot can't do that in Flux's words. Send a manifest, or kubectl's line for the object.",
+      isFinal: true,
     },
   ],
 };

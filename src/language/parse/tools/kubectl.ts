@@ -3,6 +3,7 @@
 import { isBuiltInKind } from "../../../dispatch/resolve/kind-names.ts";
 import { ownKubectlAdvice } from "../own-kubectl.ts";
 import { editTranslations } from "./kubectl-edits.ts";
+import { folderTranslations } from "./kubectl-folders.ts";
 import { logTranslations } from "./kubectl-logs.ts";
 import { patchTranslations } from "./kubectl-patch.ts";
 import { readTranslations } from "./kubectl-reads.ts";
@@ -51,6 +52,7 @@ export const kubectl: Tool = {
     ...["argo rollouts", "rollouts"].flatMap((start) =>
       rollouts.map((rollout) => ({ ...rollout, typed: `${start} ${rollout.typed}` })),
     ),
+    ...folderTranslations,
     ...readTranslations,
     ...logTranslations,
     { typed: "rollout status", command: listOfKind },
@@ -101,7 +103,7 @@ export const kubectl: Tool = {
     {
       typed: "apply|diff",
       command: "{0}",
-      flags: { ...harmless("f filename k kustomize R recursive"), ...implied("server-side") },
+      flags: { ...harmless("f filename R recursive"), ...implied("server-side") },
       note: "The bot reads no path or URL. Attach the file to your message, or paste the manifest into the form.",
     },
     {
@@ -128,17 +130,13 @@ export const kubectl: Tool = {
       typed: "config",
       command: "status",
       instead: "The bot can't see your kubeconfig, and has no current context. Give --context and -n with each line.",
+      isFinal: true,
     },
     {
       typed: "wait",
       command: ({ words: [kind = "", ...names] }) => `get ${kind} ${names.join(",")}`,
       flags: implied("all"),
       note: "The bot does not wait: this is the state now.",
-    },
-    {
-      typed: "kustomize",
-      command: "diff",
-      instead: "The bot can't read your files. It compares a manifest that you send.",
     },
     { typed: "explain", command: "help get", instead: "The bot can't show the documentation of fields." },
     {

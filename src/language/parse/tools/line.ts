@@ -1,5 +1,6 @@
 // Splits the command line of another tool into its words and flags, and defines how such lines are translated.
 import type { HintPart } from "../../../core/hint.ts";
+import type { Choice } from "../../../core/refusal.ts";
 import { hasUnclosedQuote } from "../../../dispatch/resolve/command-text.ts";
 // A translation never lists what it drops: `account.ts` finds that, and the answer names it.
 
@@ -34,6 +35,9 @@ type FlagRules = Readonly<Record<string, FlagRule>>;
 /** "" fits anything. */
 export type WorkloadFilter = Readonly<Record<"group" | "kind" | "namespace" | "name", string>>;
 
+/** The note stands above its button. */
+export type SideEffect = Choice & { readonly note: string };
+
 export interface Translation {
   /** The words that the line begins with. Choices have `|` between them. */
   readonly typed: string;
@@ -55,6 +59,10 @@ export interface Translation {
   readonly instead?: string;
   /** Follows `instead`. */
   readonly advice?: HintPart;
+  /** `instead` is the answer whatever values the line has, so nobody is asked to fill one in. */
+  readonly isFinal?: true;
+  /** The read leaves out a change that the line also asks for. That gets a button, in the same cluster and namespace. */
+  readonly sideEffect?: (line: Line) => SideEffect | null;
 }
 
 export interface Tool {

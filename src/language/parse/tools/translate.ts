@@ -1,4 +1,4 @@
-// Translates a command line of kubectl, helm, argocd, flux or gh into the bot's command.
+// Translates a command line of kubectl, oc, helm, argocd, flux or gh into the bot's command.
 
 import type { HintPart } from "../../../core/hint.ts";
 import { isOneEditApart } from "../../../core/text/nearest.ts";
@@ -10,7 +10,17 @@ import { flux } from "./flux.ts";
 import { gh } from "./gh.ts";
 import { helm } from "./helm.ts";
 import { kubectl } from "./kubectl.ts";
-import { firstWord, formatCommand, type Line, readLine, type WorkloadFilter } from "./line.ts";
+import {
+  firstWord,
+  formatCommand,
+  type Line,
+  readLine,
+  type SideEffect,
+  type Tool,
+  type WorkloadFilter,
+} from "./line.ts";
+import { needsLocalFiles } from "./local-files.ts";
+import { oc } from "./oc.ts";
 
 export interface Translated {
   readonly command: string;
@@ -22,9 +32,18 @@ export interface Translated {
   readonly advice?: HintPart | undefined;
   /** The command's target is an app. It must be replaced by the app's workload that fits this. */
   readonly workload?: WorkloadFilter | undefined;
+  readonly isFinal?: true | undefined;
+  /** It needs files, which `countersign ops` reads. */
+  readonly worksInTerminal?: boolean | undefined;
+  /** A change to offer below the read's answer. */
+  readonly sideEffect?: SideEffect | undefined;
 }
 
-export const tools = [kubectl, helm, argocd, flux, gh];
+/** `oc` is one of kubectl's names too, so it comes first. */
+export const tools = [oc, kubectl, helm, argocd, flux, gh];
+
+export const findTool = (word: string): Tool | undefined =>
+  tools.find(({ names }) => names.includes(word.toLowerCase()));
 
 /** The command is built once more for each word. */
 const maxWords = 300;
@@ -61,9 +80,7 @@ export function translate(all: readonly string[], verbs: Verbs, now?: number): T
   if (args.length > maxWords) return null;
   const implied = impliedTools.find(([start]) => start.test(text))?.[1];
   if (implied !== undefined) return translate([implied, ...all], verbs, now);
-  const namedTool = text.startsWith("argo rollouts")
-    ? undefined
-    : tools.find(({ names }) => names.includes(text.split(" ")[0] ?? ""));
+  const namedTool = text.startsWith("argo rollouts") ? undefined : findTool(text.split(" ")[0] ?? "");
   if (namedTool === undefined && !kubectlVerbs.test(text) && !/ --?[a-z]/.test(text)) return null;
   const tool = namedTool ?? kubectl;
   const typed = args.slice(namedTool === undefined ? 0 : 1);
@@ -73,25 +90,31 @@ export function translate(all: readonly string[], verbs: Verbs, now?: number): T
     const { command, action } = match;
     // Without `kubectl` before them, `run` and `create` are not kubectl's.
     if (translation.instead !== undefined && namedTool === undefined && !kubectlVerbs.test(text)) return null;
-    if (translation.instead !== undefined)
-      return { command, note: translation.instead, isInstead: true, advice: translation.advice };
+    const { instead, advice, isFinal } = translation;
+    // A local chart is declined in a terminal too.
+    const worksInTerminal = needsLocalFiles(typed, tool) && (tool !== helm || instead === undefined);
+    if (instead !== undefined) return { command, note: instead, isInstead: true, advice, isFinal, worksInTerminal };
     const account = accountFor(match);
     // Without the tool's name, an unknown flag is more likely a typo, and a spare word part of a sentence.
     if (namedTool === undefined && !account.leftOut.every(isKubectlHabit)) return null;
     // A spare word may name another object, so not even a dry run would show the change.
     if (action.kind !== "read" && account.leftOut.some(({ kind }) => kind === "word")) continue;
-    return withAccount(match, account, reason);
+    return { ...withAccount(match, account, reason), worksInTerminal };
   }
-  return text.startsWith("kubectl ") ? checkKnownCommand(typed, verbs) : null;
+  return /^(?:kubectl|oc) /.test(text) ? checkKnownCommand(typed, tool, verbs) : null;
 }
 
 /** Keeps the line of a plugin, such as `kubectl cnpg restart db`, from being read as an English phrase. */
-function checkKnownCommand(typed: readonly string[], verbs: Verbs): Translated | null {
-  const word = firstWord(typed, kubectl);
-  const starts = [...verbs.keys(), ...kubectl.translations.map((translation) => translation.typed)];
+function checkKnownCommand(typed: readonly string[], tool: Tool, verbs: Verbs): Translated | null {
+  const word = firstWord(typed, tool);
+  // The parser takes any of the bot's verbs after `kubectl`.
+  const starts = [
+    ...(tool === kubectl ? verbs.keys() : []),
+    ...tool.translations.map((translation) => translation.typed),
+  ];
   const known = starts.flatMap((start) => start.split(" ", 1).join().split("|"));
   if (!/^[a-z-]+$/.test(word) || known.some((other) => other === word || isOneEditApart(word, other))) return null;
-  return { command: "help", note: `The bot can't run “kubectl ${word}”.`, isInstead: true };
+  return { command: "help", note: `The bot can't run “${tool.names[0]} ${word}”.`, isInstead: true, isFinal: true };
 }
 
 function matchLine(
@@ -147,10 +170,17 @@ export function withAccount(
     note: notes.filter((note) => note).join(" "),
     isInstead: false,
     workload: translation.workload?.(line),
+    sideEffect: inSamePlace(translation.sideEffect?.(line) ?? null, flags),
   };
 }
 
-function findAction(command: string, verbs: Verbs): AnyAction | undefined {
+function inSamePlace(change: SideEffect | null, flags: readonly string[]): SideEffect | undefined {
+  if (change === null) return undefined;
+  const place = flags.filter((flag) => /^(?:-n|--namespace|--cluster) /.test(flag));
+  return { ...change, command: [change.command, ...place].join(" ") };
+}
+
+export function findAction(command: string, verbs: Verbs): AnyAction | undefined {
   const words = command.split(" ");
   return verbs.get(words.slice(0, 2).join(" ")) ?? verbs.get(words[0] ?? "");
 }
