@@ -6,6 +6,7 @@ import type { Json } from "../core/json/json.ts";
 import type { PreviewedChange, RedactedChange } from "../core/records/object-change.ts";
 import type { EffectChange, Invocation, PlannedChange, Undo } from "../core/records/plan.ts";
 import { awaitsFollowUp, isOver, type Request } from "../core/records/request.ts";
+import { type Learned, takeLearned, withLearned } from "./learned.ts";
 
 /** The data that is removed from the request's JSON if its plan is sensitive. */
 interface Secrets {
@@ -14,6 +15,7 @@ interface Secrets {
   readonly followUp: Invocation | null;
   /** One per change of the plan, in order; null for changes of settings. */
   readonly changes: readonly (ObjectSecrets | EffectSecrets | null)[];
+  readonly learned?: Learned | undefined;
 }
 
 interface ObjectSecrets extends RedactedChange {
@@ -38,22 +40,29 @@ export interface Encryptor {
  * Splits a request into its clear part and the encrypted rest (null if nothing is secret). After its end, the manifest,
  * the calls' bodies and all Secret objects are erased. What the card showed of other objects stays, as history.
  */
-export function encryptRequest(request: Request, encryptor: Encryptor): EncryptedRequest {
-  if (!request.plan.sensitive) return { body: request, secret: null };
+export function encryptRequest(whole: Request, encryptor: Encryptor): EncryptedRequest {
+  const { request, learned } = takeLearned(whole);
   const isErased = isOver(request) && !awaitsFollowUp(request);
   if (request.isUnreadable === true)
     return { body: withoutUnreadableFlag(request), secret: isErased ? null : "as-stored" };
+  if (!request.plan.sensitive && learned === undefined) return { body: request, secret: null };
+
   const secrets: Secrets = {
     invocation: request.invocation,
     undo: request.plan.undo,
     followUp: request.plan.followUp,
     changes: request.plan.changes.map(secretValues),
+    learned,
   };
+  const seal = () => ({ sealed: encrypt(request.id, JSON.stringify(secrets), encryptor) });
+  // The plan's values are sealed too, because a replica of an earlier release expects them in every secret.
+  if (!request.plan.sensitive) return { body: request, secret: seal() };
+
   const plan = withoutValues(request.plan, isErased ? isSecret : () => true);
   // Offered undos have values that the card shows, and are encrypted for as long as those are.
   const undo = !isErased && "offers" in plan.undo ? { ...plan.undo, offers: [] } : plan.undo;
   const body = { ...request, invocation: withoutArgs(request.invocation), plan: { ...plan, undo } };
-  return { body, secret: isErased ? null : { sealed: encrypt(request.id, JSON.stringify(secrets), encryptor) } };
+  return { body, secret: isErased ? null : seal() };
 }
 
 /** Restores the whole request. Erased values come back empty. So do undecryptable ones, and `isUnreadable` is set. */
@@ -67,7 +76,8 @@ export function decryptRequest(body: Request, secret: string | null, key: Uint8A
     const values = secrets.changes[index] ?? null;
     return values === null ? change : withValues(change, values);
   });
-  return { ...body, invocation: secrets.invocation, plan: { ...body.plan, undo, followUp, changes } };
+  const request = { ...body, invocation: secrets.invocation, plan: { ...body.plan, undo, followUp, changes } };
+  return withLearned(request, secrets.learned);
 }
 
 function secretValues(change: PlannedChange): Secrets["changes"][number] {

@@ -1,6 +1,7 @@
 // The port for approved changes in systems other than Kubernetes.
 // Each change is sent once, and looked up if the answer was lost.
 
+import type { JsonObject } from "../json/json.ts";
 import type { ExpiringItem } from "../records/access.ts";
 import type { EffectChange } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
@@ -36,8 +37,9 @@ export type EffectKey = string;
 interface AfterSending {
   /** The recorded answer to `send`. It survives a restart. */
   readonly answer: string;
-  /** As `send` returned it. */
+  /** Both as `send` returned them. */
   readonly createdId?: string | undefined;
+  readonly learned?: JsonObject | undefined;
   readonly clock: Clock;
 }
 
@@ -74,8 +76,8 @@ export interface Effect {
 export type EffectState = "undone" | "done" | "stays" | "other" | { readonly stays: string };
 
 export type SendOutcome =
-  /** `says` is the system's redacted answer, for the step's record. `createdId` is for `follow`. */
-  | { readonly kind: "done"; readonly says?: string; readonly createdId?: string }
+  /** `says` is the system's redacted answer, for the step's record. `createdId` and `learned` are for `follow`. */
+  | { readonly kind: "done"; readonly says?: string; readonly createdId?: string; readonly learned?: JsonObject }
   /** The change was certainly not made. */
   | { readonly kind: "refused"; readonly refusal: Refusal }
   /** The change may or may not have been made. */

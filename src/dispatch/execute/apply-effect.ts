@@ -134,12 +134,13 @@ async function recordWritten(
   execution: ExecutionDeps,
   request: Request,
   task: EffectStep,
-  { says = "Done as approved.", createdId }: { readonly says?: string; readonly createdId?: string },
+  { says = "Done as approved.", createdId, learned }: Partial<Pick<StepRecord, "says" | "createdId" | "learned">>,
 ): Promise<StepDone> {
   const step = await recordChangeStep(execution, request, task, {
     state: "written",
     says,
     ...(createdId && { createdId }),
+    ...(learned && { learned }),
   });
   return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
 }
@@ -193,8 +194,9 @@ export async function watchEffect(
   const { deps } = execution;
   const effect = openEffect(deps, request, { change, index: goal.change }, execution);
   if (isRefusal(effect)) return { kind: "aborted", message: effect.message };
-  const { says: answer = "", createdId } = findStep(request, goal.change) ?? {};
-  if (effect.follow !== undefined) return effect.follow(signal, progress, { answer, createdId, clock: deps.clock });
+  const { says: answer = "", createdId, learned } = findStep(request, goal.change) ?? {};
+  if (effect.follow !== undefined)
+    return effect.follow(signal, progress, { answer, createdId, learned, clock: deps.clock });
   const { reached } = effectView(change);
   let last = "nothing was asked";
   const outcome = await poll<GoalOutcome>({ clock: deps.clock, signal, intervalMs }, async () => {

@@ -2,6 +2,7 @@
 
 import type { HumanId, Nonce, RequestId } from "../../ids.ts";
 import type { Digest } from "../../json/digest.ts";
+import type { JsonObject } from "../../json/json.ts";
 import type { Thread } from "../../messages/thread.ts";
 import type { Assurance, Person, PersonRef } from "../../person.ts";
 import type { Requirement } from "../../policy/policy.ts";
@@ -112,6 +113,8 @@ export interface StepRecord {
   readonly auditId: string | null;
   /** The id that an outside system gave to what the step created. */
   readonly createdId?: string;
+  /** What a plugin's `apply` left for its `verify`. Never shown. It is stored encrypted, until the request ends. */
+  readonly learned?: JsonObject;
   /** In the intent of maintenance. */
   readonly maintenance?: MaintenanceStart;
   /** A button that requests the clean-up or the rest of what it has left. */
