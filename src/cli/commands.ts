@@ -47,7 +47,7 @@ export const cliCommands: readonly CliCommand[] = [
     usage:
       "countersign plugin new DIR [--name NAME] [--from starter|rabbitmq]\ncountersign plugin test DIR\ncountersign plugin try DIR [STEP…] [--url URL] [--server FILE] [--config FILE] [--print-config] [--port N]\ncountersign plugin build DIR [--out DIR]",
     summary: "make, test, try and build a plugin with your own verbs",
-    help: 'new writes a plugin with a fake server and a test, and test runs its tests. try starts a new demo with it: in the browser,\nor on steps such as "ana: flags list" and "ben: approve". It calls the fake, unless --url names a real server. --server names\na YAML file with the keys of that server, such as tokenEnv or settings. Sections of --config replace those of the demo.\nbuild writes one file, and prints its entry for the configuration.\ntest, try and build run the code of the plugin with your rights. See docs/develop/plugins.md.',
+    help: 'new writes a plugin with a fake server and a test, and test runs its tests, and tsc if it is installed there.\ntry starts a new demo with it: in the browser, or on steps such as "ana: flags list" and "ben: approve".\nIt calls the fake, unless --url names a real server. --server names\na YAML file with the keys of that server, such as tokenEnv or settings. Sections of --config replace those of the demo.\nbuild writes one file, and prints its entry for the configuration.\ntest, try and build run the code of the plugin with your rights. See docs/develop/plugins.md.',
     load: async () => (await import("./plugin.ts")).plugin,
   },
   {

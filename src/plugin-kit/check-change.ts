@@ -1,4 +1,5 @@
 // Runs a plugin's change while each of its writes fails in each way, and judges what people would be told.
+import { readOnlyHeader } from "../integrations/system/plugin/http-request.ts";
 import { runCommand } from "./run-command.ts";
 import type { Handler } from "./serve.ts";
 import type { CheckOptions, CommandResult, Fake, FakeAnswer, FakeCall } from "./types.ts";
@@ -40,7 +41,8 @@ export async function checkChange(plugin: unknown, command: string, options: Che
   if (problems.length > 0) throw new Error(`“${command}” is not safe:\n${problems.join("\n")}`);
 }
 
-const isWrite = ({ method }: FakeCall): boolean => method !== "GET";
+/** The path does not tell: GraphQL has one for reads and writes. */
+const isWrite = ({ method, headers }: FakeCall): boolean => method !== "GET" && headers[readOnlyHeader] === undefined;
 
 const listWrites = ({ calls }: CommandResult): readonly string[] =>
   calls.filter(isWrite).map(({ method, path }) => `${method} ${path}`);
@@ -71,5 +73,5 @@ function findWrongOutcome({ outcome }: CommandResult, trial: Trial, { leavesNoTr
   if (leavesNoTrace === true)
     return outcome === "unknown" ? null : `it ends as ${outcome}. Without a trace, \`check\` must say "pending".`;
   if (outcome === "done") return null;
-  return `it ends as ${outcome}. \`check\` must find the change. If the server can't tell, pass leavesNoTrace.`;
+  return `it ends as ${outcome}. \`check\` must find the change, and \`verify\` confirm it without \`learned\`. If the server can't tell, pass leavesNoTrace.`;
 }

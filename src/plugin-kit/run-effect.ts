@@ -1,5 +1,6 @@
 // Takes a plugin's change through the executor's steps: check, send once, look up a lost answer, and read back.
 import { poll } from "../core/async/poll.ts";
+import type { JsonObject } from "../core/json/json.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Effect } from "../core/ports/effects.ts";
 import { isRefusal } from "../core/refusal.ts";
@@ -19,13 +20,14 @@ export async function runEffect(effect: Effect, verifyWithinMs: number): Promise
   const sent = await effect.send(writeDeadlineMs, systemClock.now());
   if (sent.kind === "refused") return { outcome: "failed", text: sent.refusal.message };
   if (sent.kind === "unknown" && (await effect.readState()) !== "done") return { outcome: "unknown", text: sent.says };
-  return readBack(effect, Math.min(verifyWithinMs, maxReadBackMs));
+  const learned = sent.kind === "done" ? sent.learned : undefined;
+  return readBack(effect, Math.min(verifyWithinMs, maxReadBackMs), learned);
 }
 
-async function readBack(effect: Effect, withinMs: number): Promise<Ending> {
+async function readBack(effect: Effect, withinMs: number, learned: JsonObject | undefined): Promise<Ending> {
   const { clock, signal } = skippingClock(withinMs);
   if (effect.follow !== undefined) {
-    const { kind, message } = await effect.follow(signal, () => {}, { answer: "", clock });
+    const { kind, message } = await effect.follow(signal, () => {}, { answer: "", learned, clock });
     if (kind === "reached") return { outcome: "done", text: message };
     return { outcome: kind === "failed" ? kind : "unknown", text: message };
   }

@@ -23,8 +23,9 @@ export async function serveFake(handle: Handler, onError: (error: unknown) => vo
       if (answer === "cut") return void response.destroy();
       if (!Number.isInteger(answer?.status))
         throw new Error(`The fake gave no status for ${call.method} ${call.path}.`);
-      const body = JSON.stringify(answer.body);
-      response.writeHead(answer.status, { "content-type": "application/json", connection: "close" }).end(body);
+      const body = answer.text ?? JSON.stringify(answer.body);
+      response.setHeader("content-type", answer.text === undefined ? "application/json" : "text/plain; charset=utf-8");
+      response.writeHead(answer.status, { ...answer.headers, connection: "close" }).end(body);
     } catch (error) {
       onError(error);
       response.writeHead(500).end();

@@ -16,6 +16,9 @@ export interface FakeAnswer {
   readonly status: number;
   /** Sent as JSON. */
   readonly body?: unknown;
+  /** Sent as plain text, in place of `body`. */
+  readonly text?: string;
+  readonly headers?: { readonly [name: string]: string };
 }
 
 /** Stands in for the plugin's server. */

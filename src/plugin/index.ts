@@ -5,6 +5,7 @@ import type { JsonObject, Refusal } from "./types/results.ts";
 
 export type * from "./types/context.ts";
 export type * from "./types/definition.ts";
+export type * from "./types/http.ts";
 export type * from "./types/params.ts";
 export type * from "./types/results.ts";
 
@@ -12,9 +13,14 @@ export const definePlugin = <S = Settings>(plugin: Plugin<S>): Plugin<S> => plug
 
 export const defineRead = <const P extends Params, S = Settings>(verb: Read<P, S>): Read<P, S> => verb;
 
-export const defineChange = <const P extends Params, Input extends JsonObject = JsonObject, S = Settings>(
-  verb: Change<P, Input, S>,
-): Change<P, Input, S> => verb;
+export const defineChange = <
+  const P extends Params,
+  Input extends JsonObject = JsonObject,
+  S = Settings,
+  Learned = JsonObject,
+>(
+  verb: Change<P, Input, S, Learned>,
+): Change<P, Input, S, Learned> => verb;
 
 /** Return this to say no to the person. `hint` says what to type or do instead. */
 export const refuse = (message: string, hint?: string, code?: Refusal["code"]): Refusal => ({

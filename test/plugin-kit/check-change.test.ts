@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createFake } from "../../examples/plugins/starter/fake.ts";
 import { checkChange, runCommand } from "../../src/plugin-kit/index.ts";
-import flags, { enable } from "../plugin/fixtures/flags.ts";
+import type { Fake } from "../../src/plugin-kit/types.ts";
+import flags, { enable, type Flag } from "../plugin/fixtures/flags.ts";
 
 type Functions = Partial<typeof enable>;
 
@@ -50,4 +51,21 @@ test("a mistake in the test is an error, and never a refusal", async () => {
   await assert.rejects(runCommand(flags, "flags list", { fake: () => assert.fail("broken fake") }), /broken fake/);
   await assert.rejects(runCommand(flags, "flags lost", { fake: createFake() }), /must begin with one of/);
   await assert.rejects(runCommand(flags, command, { fake: createFake(), settings: { colour: "red" } }), /colour/);
+});
+
+test("a POST that reads is no write, also on the path of one", async () => {
+  const createServer = (): Fake => {
+    let enabled = false;
+    return ({ body }) => {
+      enabled ||= body === "mutation";
+      return { status: 200, body: { enabled } };
+    };
+  };
+  const functions: Functions = {
+    plan: () => ({ title: "Enable", target: "new-cart" }),
+    check: async ({ http }) => ((await http.query<Flag>("/graphql", "query"))?.enabled ? "done" : "pending"),
+    apply: async ({ http }) => void (await http.post("/graphql", "mutation")),
+  };
+  const plugin = { ...withEnable(functions), apiVersion: 2, readOnlyPosts: ["/graphql"] } as const;
+  await checkChange(plugin, command, { createFake: createServer });
 });

@@ -9,6 +9,7 @@ import { promisify } from "node:util";
 import { parse } from "yaml";
 import { loadPlugin } from "../../src/app/plugins/load.ts";
 import { buildPlugin } from "../../src/cli/plugin/build.ts";
+import { checkTypes } from "../../src/cli/plugin/check-types.ts";
 import { newPlugin } from "../../src/cli/plugin/new.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { runCli } from "../cli/capture.ts";
@@ -35,7 +36,28 @@ test("the manual leads to an approved verb in five commands", async () => {
 });
 
 test("the new plugin's tests pass without an install", async () => {
-  assert.match((await shell("npm test", folder)).stdout, /pass 2\n/);
+  assert.match((await shell("npm test", folder)).stdout, /pass 4\n.*Types were not checked: typescript is not/s);
+});
+
+test("where TypeScript is installed, a type error fails the tests", async (t) => {
+  const own = join(parent, "typed");
+  t.after(() => rmSync(own, { recursive: true }));
+  assert.equal((await runCli(["plugin", "new", own])).code, 0);
+  symlinkSync(resolve("node_modules/typescript"), join(own, "node_modules/typescript"));
+  assert.match(checkTypes(own, env).report, /@types\/node is not installed/);
+  symlinkSync(resolve("node_modules/@types"), join(own, "node_modules/@types"));
+
+  const config = join(own, "tsconfig.json");
+  // The other types of this repository would only take time.
+  writeFileSync(config, readFileSync(config, "utf8").replace('"*"', '"node"'));
+  assert.deepEqual(checkTypes(own, env), { hasErrors: false, report: "tsc found no type errors." });
+  writeFileSync(join(own, "plugin.test.ts"), 'export const limit: number = "100";');
+  await assert.rejects(shell("node_modules/.bin/countersign plugin test .", own), {
+    stdout: /pass 1\n.*plugin\.test\.ts.*TS2322.*tsc failed/s,
+  });
+
+  writeFileSync(config, readFileSync(config, "utf8").replace("plugin/index.ts", "moved/index.ts"));
+  assert.match(checkTypes(own, env).report, /not checked: “paths”/);
 });
 
 test("the RabbitMQ example's tests pass", async () => {
@@ -53,6 +75,7 @@ test("the bot loads the built file by the printed entry", async () => {
   const { stdout } = await shell("node_modules/.bin/countersign plugin build . --out ../plugins", folder);
   const file = join(parent, "countersign.yaml");
   writeFileSync(file, readFileSync("examples/small.yaml", "utf8") + stdout);
+  assert.deepEqual(parse(stdout).plugins[0].readOnlyPosts, ["/search"]);
   const secret = (name: string) => (name === "FLAGS_TOKEN" ? "a-token-for-flags" : undefined);
   assert.partialDeepStrictEqual(await loadPlugin(parse(stdout).plugins[0], readConfig(file), secret), {
     kind: "loaded",
@@ -69,7 +92,7 @@ test("a required setting is in the printed entry, and try says how to give it", 
   const settings = 'settings: { zone: { type: "string", summary: "the zone", required: true } },';
   const own = mkdtempSync(join(parent, "zone-"));
   const starter = readFileSync("examples/plugins/starter/plugin.ts", "utf8");
-  writeFileSync(join(own, "plugin.ts"), starter.replace("apiVersion: 1,", `$& ${settings}`));
+  writeFileSync(join(own, "plugin.ts"), starter.replace("apiVersion: 2,", `$& ${settings}`));
   const { code, out: stdout, err } = await runCli(["plugin", "build", own]);
   assert.equal(code, 0, err);
   assert.deepEqual(parse(stdout).plugins[0].servers[0].settings, { zone: null });

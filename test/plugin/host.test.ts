@@ -19,7 +19,7 @@ test("a wrong definition is refused with the path of its mistake", () => {
   const verb = (more: object) => ({ ...flags, verbs: { enable: { ...enable, ...more } } });
   const cases: readonly (readonly [unknown, RegExp])[] = [
     [undefined, /no default export/],
-    [{ apiVersion: 2, later: true }, /needs apiVersion 2, and this bot has 1/],
+    [{ apiVersion: 3, later: true }, /needs apiVersion 3, and this bot has 2/],
     [{ ...flags, verbs: {} }, /1 to 100 verbs/],
     [verb({ check: undefined }), /verbs\.enable\.check must be a function/],
     [verb({ examples: ["delete cart"] }), /begin with “flags enable”/],
@@ -206,4 +206,27 @@ test("rules see the defaults of a command that a plan also requires", async () =
     plan: () => ({ title: "Enable", target: "cart", alsoRequires: [{ verb: "enable", args: {} }] }),
   });
   assert.partialDeepStrictEqual(await plan({ zone: "us" }), { alsoDecidedAs: [{ args: { zone: "eu" } }] });
+});
+
+test("a command in a plan takes numbers, and booleans for its switches", async () => {
+  const params = { percent: { type: "integer", summary: "x" }, force: { type: "boolean", summary: "x" } };
+  const undoWith = (args: object) => {
+    const undo = { title: "Undo", verb: "enable", args };
+    return hosted({ params, plan: () => ({ title: "Enable", target: "cart", undo }) }).plan({});
+  };
+  const cases = [
+    [
+      { percent: 0, force: true },
+      { percent: "0", force: "" },
+    ],
+    [{ percent: "5", force: false }, { percent: "5" }],
+  ] as const;
+  for (const [given, args] of cases)
+    assert.deepEqual((await undoWith(given)).undo, {
+      kind: "command",
+      invocation: { verb: "flags/enable", args },
+      says: "Undo",
+    });
+  assert.match(said(await undoWith({ force: 0 })), /args\.force must be one of true, false/);
+  assert.match(said(await undoWith({ percent: true })), /args\.percent must be a string or a number/);
 });

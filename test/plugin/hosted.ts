@@ -14,6 +14,10 @@ import flags, { enable, list } from "./fixtures/flags.ts";
 
 const context = { requestedAt: 0, person: { name: "Ana", account: { userId: "U1" } } } as unknown as CommandContext;
 
+/** As if it were the server's credential. */
+export const token = "quince/tree";
+const secrets = [token];
+
 export async function serveFlags() {
   const flag = { name: "cart", enabled: false, reads: 0, writes: 0 };
   const server = await startTlsApi(({ method, path }) => {
@@ -24,12 +28,27 @@ export async function serveFlags() {
   });
   after(() => server.stop());
   beforeEach(() => void Object.assign(flag, { enabled: false, writes: 0 }));
-  const api = new JsonApi({ system: "Flags", base: server.url, ca: server.ca, headers: {}, privateAddresses: true });
-  return { flag, server, hosted: (change: object = {}, read: object = {}) => host(api, change, read) };
+  const api = new JsonApi({
+    system: "Flags",
+    base: server.url,
+    ca: server.ca,
+    headers: {},
+    privateAddresses: true,
+    secrets,
+  });
+  return {
+    flag,
+    server,
+    hosted: (change: object = {}, read: object = {}, top: object = {}) => host(api, change, read, top),
+  };
 }
 
-function host(api: JsonApi, change: object, read: object) {
-  const system = pluginSystem({ ...flags, verbs: { enable: { ...enable, ...change }, list: { ...list, ...read } } });
+function host(api: JsonApi, change: object, read: object, top: object) {
+  const system = pluginSystem({
+    ...flags,
+    ...top,
+    verbs: { enable: { ...enable, ...change }, list: { ...list, ...read } },
+  });
   const port = system.open(api, {});
   const instance = { name: system.name, key: system.name, title: "Flags", clusters: [], port };
   const run = async (index: number, typed: TypedArgs): Promise<unknown> => {

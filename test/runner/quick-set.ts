@@ -298,6 +298,7 @@ export const slowFiles: readonly string[] = [
   "test/phrases/variables.test.ts",
   "test/plugin-kit/check-change.test.ts",
   "test/plugin-kit/commands.test.ts",
+  "test/plugin/reads.test.ts",
   "test/released/affected.test.ts",
   "test/released/backup.test.ts",
   "test/released/cli.test.ts",

@@ -19,7 +19,7 @@ const sourceFor = (file: string): string => `import { appendFileSync, readFileSy
 const file = ${JSON.stringify(file)};
 const password = ["plum", "tree", "42"].join("-");
 let plans = 0;
-export default { apiVersion: 1, name: "lamps", title: "Lamps", verbs: {
+export default { apiVersion: 2, name: "lamps", title: "Lamps", verbs: {
   status: { summary: "Count the lit lamps", examples: ["lamps status"], run({ signal }) {
     setTimeout(() => { throw new Error("stray timer"); });
     Promise.reject(new Error("stray promise"));
@@ -36,7 +36,9 @@ export default { apiVersion: 1, name: "lamps", title: "Lamps", verbs: {
       appendFileSync(file, target + "\\n");
       if (target === "half") throw new Error("the fuse blew");
       if (target === "crash") process.kill(process.pid, "SIGKILL");
-    } },
+      return { learned: { bulb: 7, password } };
+    },
+    verify: ({ learned }) => ({ state: "done", message: learned === null ? "Nothing learned." : "Bulb " + learned.bulb + ", " + learned.password }) },
 } };`;
 
 test("Guarantee (plugins): A plugin's stray errors don't stop the bot, and its change is not repeated after a throw or a crash", async (t) => {
@@ -88,6 +90,9 @@ test("Guarantee (plugins): A plugin's stray errors don't stop the bot, and its c
   assert.equal(readFileSync(applied, "utf8"), "crash\nhall\nhalf\n");
 
   await testEnv.stopBot();
+  const records = JSON.stringify(await testEnv.records());
+  assert.match(records, /Nothing learned\./);
+  assert.match(records, /Bulb 7, \[redacted\]/);
   const files = globSync(`${testEnv.directory}/**/*`).filter((file) => statSync(file).isFile());
   for (const file of files) assert.ok(!readFileSync(file, "latin1").includes("plum-tree-42"), file);
   assert.doesNotMatch(JSON.stringify([slack.messages(hall.channel), slack.ephemerals(ana), log]), /plum-tree-42/);

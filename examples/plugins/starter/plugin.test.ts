@@ -16,3 +16,12 @@ test("an enabled flag is listed as on", async () => {
 test("enable is sent once, and is found again after a lost answer", async () => {
   await checkChange(plugin, "starter enable new-cart", { createFake });
 });
+
+test("search finds a flag by a part of its name", async () => {
+  const found = await runCommand(plugin, "starter search cart", { fake: createFake() });
+  assert.match(found.text, /Found: new-cart$/);
+});
+
+test("publish follows its job, and a lost answer ends as unknown", async () => {
+  await checkChange(plugin, "starter publish", { createFake, leavesNoTrace: true });
+});

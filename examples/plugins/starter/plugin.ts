@@ -1,4 +1,4 @@
-// A plugin with one read and one change, for a server that keeps feature flags. Put your own system in its place.
+// A plugin with two reads and two changes, for a server that keeps feature flags. Put your own system in its place.
 import { defineChange, definePlugin, defineRead, refuse } from "countersign/plugin";
 
 interface Flag {
@@ -16,6 +16,17 @@ const list = defineRead({
     if (flags === null) return refuse("The server has no list of flags.", "The bot's admin must check its URL.");
     const rows = flags.map(({ name, enabled }) => [name, enabled ? "on" : "off"]);
     return { title: "Feature flags", blocks: [{ kind: "table", columns: ["NAME", "STATE"], rows }] };
+  },
+});
+
+const search = defineRead({
+  summary: "Find flags by a part of their name",
+  examples: ["starter search cart"],
+  params: { text: { type: "string", summary: "a part of the name", positional: true, required: true } },
+  async run({ http, args }) {
+    // A POST that only reads. Its path must be in `readOnlyPosts`, below.
+    const flags = (await http.query<Flag[]>("/search", { text: args.text })) ?? [];
+    return { title: `Found: ${flags.map(({ name }) => name).join(", ") || "nothing"}` };
   },
 });
 
@@ -48,10 +59,31 @@ const enable = defineChange({
   },
 });
 
+const publish = defineChange({
+  summary: "Send the flags to all clients",
+  examples: ["starter publish"],
+  intent: "run",
+  plan: () => ({ title: "Send the flags to all clients", target: "clients" }),
+  // The server can't tell afterwards who started a job, so a lost answer ends as unknown.
+  check: () => "pending",
+  async apply({ http }) {
+    const { headers } = await http.raw.post("/jobs");
+    // A path such as /jobs/1. The bot stores it for `verify`.
+    return { learned: { job: headers.location ?? null } };
+  },
+  // Asked until the job ends, also after a restart of the bot.
+  async verify({ http, learned }) {
+    const job = learned?.job ? await http.get<{ state: "running" | "done" | "failed" }>(learned.job) : null;
+    if (job === null) return { state: "unknown", message: "The job is not known." };
+    return { state: job.state, message: `The job's state is “${job.state}”.` };
+  },
+});
+
 export default definePlugin({
-  apiVersion: 1,
+  apiVersion: 2,
   name: "starter",
   title: "Starter",
-  health: ({ http }) => http.get("/flags"),
-  verbs: { list, enable },
+  readOnlyPosts: ["/search"],
+  health: ({ http }) => http.text("/healthz"),
+  verbs: { list, enable, search, publish },
 });

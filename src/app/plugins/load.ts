@@ -3,10 +3,9 @@
 import type { Config } from "../../core/config/config.ts";
 import { type PluginEntry, pluginSystemName } from "../../core/config/plugins.ts";
 import { redactLog } from "../../core/secrets/secrets.ts";
-import type { AnySystem } from "../../integrations/system/define.ts";
 import type { SecretLookup } from "../../integrations/system/open.ts";
 import { callPluginSync, errorText } from "../../integrations/system/plugin/call.ts";
-import { pluginSystem } from "../../integrations/system/plugin/load.ts";
+import { type PluginSystem, pluginSystem } from "../../integrations/system/plugin/load.ts";
 import { assertAsDeclared } from "./declaration.ts";
 import { readPluginFile } from "./file.ts";
 import { importPlugin } from "./import.ts";
@@ -16,7 +15,7 @@ import { readOwnSettings } from "./settings.ts";
 import { loadedVerb } from "./verbs.ts";
 
 export type LoadResult =
-  | { readonly kind: "loaded"; readonly system: AnySystem }
+  | { readonly kind: "loaded"; readonly system: PluginSystem }
   /** `why` is for everybody. `detail` may quote the plugin, and is only for the admin. */
   | { readonly kind: "failed"; readonly why: string; readonly detail: string };
 
@@ -29,7 +28,7 @@ export async function loadPlugin(entry: PluginEntry, config: Config, lookUpSecre
     const exported = await callPluginSync({ plugin: entry.name, what: "its top-level code" }, () =>
       importPlugin(bytes),
     );
-    const system = pluginSystem(exported, pluginSystemName(entry.name));
+    const system = pluginSystem(exported, pluginSystemName(entry.name), entry.readOnlyPosts ?? []);
     assertAsDeclared(entry, system);
     const servers = pluginServers(entry, config, system.title).map((server) => ({
       ...server,

@@ -53,7 +53,16 @@ async function checkLoaded(entry: PluginEntry, { config, secrets }: CheckContext
   }
   const servers = configuredServers(result.system, config, secrets.named);
   const health = await Promise.all(servers.map((server) => checkInstance(result.system, server, secrets)));
-  return [ok(topic, `The accepted code (${shortHash(entry)}) loads, and has the declared verbs.`), ...health.flat()];
+  const loaded = ok(topic, `The accepted code (${shortHash(entry)}) loads, and has the declared verbs.`);
+  return [loaded, ...unlistedPosts(entry, result.system.readOnlyPosts), ...health.flat()];
+}
+
+function unlistedPosts({ name, readOnlyPosts = [] }: PluginEntry, wanted: readonly string[]): readonly Finding[] {
+  const missing = wanted.filter((path) => !readOnlyPosts.includes(path));
+  if (missing.length === 0) return [];
+
+  const message = `Its code reads by a POST to ${missing.join(" and ")}, which its entry does not list. Such calls are refused.`;
+  return [warn(`plugin ${name}`, message, "If they only read, add them to readOnlyPosts, and have that approved.")];
 }
 
 export const checkPluginRules: Check = async ({ config }) =>

@@ -37,7 +37,9 @@ export async function buildPlugin(folder: string, directory: string): Promise<Bu
   const name = system.name.slice(pluginSystemName("").length);
   const sha256 = createHash("sha256").update(bytes).digest("hex");
   const file = resolve(directory, `${name}-${shortHash({ sha256 })}.mjs`);
-  const entry = { name, file, sha256, verbs: declareVerbs(system), servers: [] };
+  const { readOnlyPosts } = system;
+  const declared = { name, file, sha256, verbs: declareVerbs(system), servers: [] };
+  const entry: PluginEntry = readOnlyPosts.length === 0 ? declared : { ...declared, readOnlyPosts };
   mkdirSync(directory, { recursive: true });
   writeFileSync(file, bytes);
   // Throws for a file that is too large for the bot.
@@ -57,10 +59,15 @@ function formatEntry({ entry, system }: BuiltPlugin): string {
     verbs:
 ${verbs.map((verb) => `      - ${inline(verb)}`).join("\n")}
     serverSettings: ${inline(declareSettings(system))}
-    servers: # put in your own
+${formatReadOnlyPosts(entry)}    servers: # put in your own
       - url: https://${name}.example.com
         tokenEnv: ${name.toUpperCase().replaceAll("-", "_")}_TOKEN
 `;
+}
+
+function formatReadOnlyPosts({ readOnlyPosts }: PluginEntry): string {
+  if (readOnlyPosts === undefined) return "";
+  return `    readOnlyPosts: ${inline(readOnlyPosts)} # sent without approval, so each must only read\n`;
 }
 
 function declareSettings({ settings }: AnySystem): readonly object[] {

@@ -1,8 +1,9 @@
-// `countersign plugin test`: runs a plugin's tests with this program's Node and test kit.
+// `countersign plugin test`: runs a plugin's tests with this program's Node and test kit, and checks its types.
 import { spawnSync } from "node:child_process";
 import { globSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { CliRun } from "../commands.ts";
+import { checkTypes } from "./check-types.ts";
 import { onlyFolder, ownModule } from "./files.ts";
 
 export const runTests: CliRun = async (argv, env) => {
@@ -12,5 +13,9 @@ export const runTests: CliRun = async (argv, env) => {
   const args = ["--import", ownModule("plugin-kit/register").href, "--test", ...files];
   // Inside another test, Node would skip the files and report success.
   const { NODE_TEST_CONTEXT: _, ...ownEnv } = env;
-  return spawnSync(process.execPath, args, { cwd, env: ownEnv, stdio: "inherit" }).status ?? 1;
+  const status = spawnSync(process.execPath, args, { cwd, env: ownEnv, stdio: "inherit" }).status ?? 1;
+
+  const { hasErrors, report } = checkTypes(cwd, ownEnv);
+  process.stdout.write(`\n${report}\n`);
+  return hasErrors ? 1 : status;
 };

@@ -23,8 +23,19 @@ export interface PluginEntry {
   readonly file: string;
   readonly sha256: string;
   readonly verbs: readonly DeclaredVerb[];
+  /** The paths to which it may POST without an approved request. */
+  readonly readOnlyPosts?: readonly string[];
   readonly servers: readonly JsonObject[];
 }
+
+const segment = "\\.*[A-Za-z0-9_~:@$=,+-][A-Za-z0-9._~:@$=,+-]*";
+
+/** Each path has one spelling, with no encoding, dot segment, wildcard or query. So equal text means the same path. */
+export const readOnlyPostLimits = {
+  pattern: `^/(${segment}(/${segment})*/?)?$`,
+  maxLength: 200,
+  maxItems: 20,
+} as const;
 
 /** Takes a validated file, or its parts that need approval. */
 export const readPlugins = (file: Json): readonly PluginEntry[] =>

@@ -1,6 +1,6 @@
 // Tells those who approve or accept a configuration what its new, changed and removed plugins mean.
 
-import { pluginsNotIn, readPlugins, shortHash } from "../config/plugins.ts";
+import { type PluginEntry, pluginsNotIn, readPlugins, shortHash } from "../config/plugins.ts";
 import type { JsonObject } from "../json/json.ts";
 
 /** Empty unless a plugin is added or changed. */
@@ -12,7 +12,14 @@ export function trustWarning(before: JsonObject, after: JsonObject): readonly st
     return `Replaces the code of the plugin ${entry.name} (${shortHash(old)} → ${shortHash(entry)}).`;
   });
   if (changes.length === 0) return [];
-  return [`A plugin is trusted code: it can read the bot's secrets or stop it. ${changes.join(" ")}`];
+  const sentences = [...changes, ...pluginsNotIn(after, before).flatMap(describeReadOnlyPosts)];
+  return [`A plugin is trusted code: it can read the bot's secrets or stop it. ${sentences.join(" ")}`];
+}
+
+/** All paths are named each time, since other code or another server changes what a POST to them does. */
+function describeReadOnlyPosts({ name, readOnlyPosts = [] }: PluginEntry): readonly string[] {
+  if (readOnlyPosts.length === 0) return [];
+  return [`You vouch that a POST to ${readOnlyPosts.join(" or ")} only reads: ${name} may send it without approval.`];
 }
 
 /** Node can't unload a module, and the bot restarts within its process. */

@@ -53,6 +53,8 @@ export interface CallOptions extends GetOptions {
   readonly keepsEnd?: true;
   /** Receives the answer's bytes and headers. `text` is then empty unless the status is an error. */
   readonly onBytes?: (bytes: Buffer, headers: Dispatcher.ResponseData["headers"]) => void;
+  /** Like `onBytes`, and leaves `text` as it is. Neither value is redacted. */
+  readonly onAnswer?: CallOptions["onBytes"];
 }
 
 /** The start of the reason for an oversized response. */
@@ -100,7 +102,7 @@ export async function call(url: URL, options: CallOptions): Promise<CallResult> 
     const read = await (options.keepsEnd ? readTail : readBytes)(body, options.maxBytes);
     if (read === null)
       return { kind: "unanswered", why: `${tooLarge} ${options.maxBytes} bytes`, cause: "answer-too-large" };
-    if (typeof read !== "string") options.onBytes?.(read, headers);
+    if (typeof read !== "string") for (const receive of [options.onBytes, options.onAnswer]) receive?.(read, headers);
     const text = options.onBytes !== undefined && statusCode < 300 ? "" : read.toString();
     return { kind: "answer", status: statusCode, retryAfter: String(headers["retry-after"] ?? ""), text };
   } catch (error) {

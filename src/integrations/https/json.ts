@@ -55,7 +55,7 @@ const permanentHints: Partial<Record<RefusalCause, string>> = {
   "own-secret": ownCredentialHint,
 };
 
-export interface JsonRequest extends Pick<CallOptions, "onEtag"> {
+export interface JsonRequest extends Pick<CallOptions, "onEtag" | "onAnswer"> {
   readonly method: CallOptions["method"];
   /** Relative to the base URL. User input in it must already be encoded. */
   readonly path: string;
@@ -225,6 +225,7 @@ export class JsonApi {
       ...(request.body === undefined ? {} : { body: JSON.stringify(request.body) }),
       ...(request.signal === undefined ? {} : { signal: request.signal }),
       ...(request.onEtag === undefined ? {} : { onEtag: request.onEtag }),
+      onAnswer: request.onAnswer,
     });
     if (result.kind === "failed") return this.#unreachableAnswer(result);
     if (result.kind === "unanswered")
@@ -298,11 +299,22 @@ export class JsonApi {
     return authenticator === undefined ? call(url, options) : callAuthenticated(authenticator, url, options);
   }
 
+  /** A header may hold an address, in which a secret is percent-encoded. */
+  redactHeader(value: string): string {
+    return withoutSecrets(
+      value,
+      this.#secrets().flatMap((secret) => [secret, encodeURIComponent(secret)]),
+    );
+  }
+
   #redact(text: string): string {
+    return withoutSecrets(text, this.#secrets());
+  }
+
+  /** The longest first, because one secret may contain another. */
+  #secrets(): readonly string[] {
     const { secrets = [], authenticator } = this.#settings;
-    // Redact the longest first, because one secret may contain another.
-    const all = [...secrets, ...(authenticator?.secrets() ?? [])].toSorted((a, b) => b.length - a.length);
-    return withoutSecrets(text, all);
+    return [...secrets, ...(authenticator?.secrets() ?? [])].toSorted((a, b) => b.length - a.length);
   }
 
   #unreachableAnswer({ why, cause }: CallFailure): JsonAnswer {

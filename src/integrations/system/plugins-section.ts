@@ -1,5 +1,6 @@
 // The `plugins` section of the configuration: each plugin's file, its hash, its verbs and its servers.
 
+import { readOnlyPostLimits } from "../../core/config/plugins.ts";
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { intents } from "../../core/verbs/verb-traits.ts";
@@ -37,6 +38,9 @@ const declaredSetting = s.object("One setting.", ["name", "type"], {
   required: s.flag("Whether each server must set it."),
 });
 
+const { maxItems: maxReadOnlyPosts, ...pathLimits } = readOnlyPostLimits;
+const readOnlyPost = s.kind<string>({ type: "string", ...pathLimits, examples: ["/search"] });
+
 const servers = buildSection({ name: "plugin", title: "the plugin", settings: ownSettings }).setting;
 
 const plugin = s.object(
@@ -54,6 +58,11 @@ const plugin = s.object(
     serverSettings: s.list(
       "The settings that its code defines, so that wrong ones show before the approval.",
       declaredSetting,
+    ),
+    readOnlyPosts: s.list(
+      "The paths to which it may POST without an approved request. Who approves them vouches that they only read.",
+      readOnlyPost("One whole path below the server's URL, without `%`, `..`, a wildcard or a query."),
+      { maxItems: maxReadOnlyPosts },
     ),
     servers: { ...servers, minItems: 1 },
   },

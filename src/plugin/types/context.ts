@@ -1,35 +1,7 @@
 // Public types: what the bot gives to a plugin's functions.
+import type { HttpClient, HttpReader } from "./http.ts";
 import type { Args, Params, Settings } from "./params.ts";
-import type { Json, JsonObject, Status } from "./results.ts";
-
-export interface HttpOptions {
-  readonly query?: { readonly [name: string]: string };
-  readonly headers?: { readonly [name: string]: string };
-}
-
-/**
- * A client with the server's address and credential. It works until your function returns.
- * A path begins with `/`. Put each name in it through `encodeURIComponent`.
- */
-export interface HttpReader {
-  /** Returns the JSON answer, or null for 404. Throws `HttpError`. Nothing checks `T`. */
-  get<T = Json>(path: string, options?: HttpOptions): Promise<NoInfer<T> | null>;
-}
-
-/** A write returns the JSON answer, or null if there is none. It throws `HttpError` unless the status is 2xx. */
-export interface HttpClient extends HttpReader {
-  post<T = Json>(path: string, body?: Json, options?: HttpOptions): Promise<NoInfer<T> | null>;
-  put<T = Json>(path: string, body?: Json, options?: HttpOptions): Promise<NoInfer<T> | null>;
-  patch<T = Json>(path: string, body?: Json, options?: HttpOptions): Promise<NoInfer<T> | null>;
-  delete<T = Json>(path: string, options?: HttpOptions): Promise<NoInfer<T> | null>;
-}
-
-/** You need not catch it: the bot explains it to the person. */
-export interface HttpError extends Error {
-  readonly name: "HttpError";
-  /** null if the server did not answer. */
-  readonly status: number | null;
-}
+import type { JsonObject, Status } from "./results.ts";
 
 export interface ServerContext<S = Settings> {
   readonly http: HttpReader;
@@ -64,7 +36,9 @@ export interface ApplyContext<Input = JsonObject, S = Settings> extends ChangeCo
   readonly http: HttpClient;
 }
 
-export interface VerifyContext<Input = JsonObject, S = Settings> extends ChangeContext<Input, S> {
+export interface VerifyContext<Input = JsonObject, S = Settings, Learned = JsonObject> extends ChangeContext<Input, S> {
+  /** What `apply` returned as `learned`. null if it returned none, or if a lost answer or a crash kept it from the store. */
+  readonly learned: Learned | null;
   /** The latest `cursor` that `verify` returned. It is lost when the bot restarts. */
   readonly cursor: Status["cursor"];
 }

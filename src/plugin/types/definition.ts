@@ -1,17 +1,20 @@
 // Public types: a plugin and its verbs.
 import type { ApplyContext, ChangeContext, CommandContext, ServerContext, VerifyContext } from "./context.ts";
 import type { Params, Setting, Settings, TypedArgs } from "./params.ts";
-import type { Answer, JsonObject, Plan, Refusal, State, Status } from "./results.ts";
+import type { Answer, Applied, JsonObject, Plan, Refusal, State, Status } from "./results.ts";
 
 type Result<T> = T | Refusal | Promise<T | Refusal>;
 
 /** The default export of a plugin's file: one outside system. */
 export interface Plugin<S = Settings> {
-  readonly apiVersion: 1;
+  /** A bot refuses a version that it does not know, before any verb runs. */
+  readonly apiVersion: 1 | 2;
   /** Small letters, digits and dashes. People type it before each verb: `rabbitmq purge`. */
   readonly name: string;
   readonly title: string;
   readonly settings?: { readonly [name: string]: Setting };
+  /** The whole paths for `http.query`. `plugin build` prints them, and only the approved entry permits them. */
+  readonly readOnlyPosts?: readonly string[];
   /** For `doctor` and the health checks. The server is healthy unless this throws or refuses. */
   health?(context: ServerContext<S>): Result<unknown>;
   readonly verbs: { readonly [name: string]: AnyVerb };
@@ -41,7 +44,8 @@ export interface Read<P extends Params = Params, S = Settings> extends Verb<P> {
 /** The built-in verb with the same purpose. Its rules and freezes restrict the change, and never permit it. */
 export type Intent = "apply" | "rollback" | "restart" | "scale" | "pause" | "resume" | "delete" | "run" | "other";
 
-export interface Change<P extends Params = Params, Input = JsonObject, S = Settings> extends Verb<P> {
+export interface Change<P extends Params = Params, Input = JsonObject, S = Settings, Learned = JsonObject>
+  extends Verb<P> {
   readonly intent: Intent;
   /** Describes the change for the card. It runs again after the approvals. */
   plan(context: CommandContext<P, S>): Result<Plan<Input>>;
@@ -49,10 +53,10 @@ export interface Change<P extends Params = Params, Input = JsonObject, S = Setti
   check(context: ChangeContext<Input, S>): Result<State>;
   /**
    * Makes the change within five seconds. It runs at most once for a request, and only after `check` said `pending`.
-   * It may return a sentence for the record. Refuse only if nothing was changed.
+   * It may return a sentence for the record, or what it has learned. Refuse only if nothing was changed.
    */
   // biome-ignore lint/suspicious/noConfusingVoidType: an async function without a return gives Promise<void>
-  apply(context: ApplyContext<Input, S>): Result<string | void>;
+  apply(context: ApplyContext<Input, S>): Result<string | Applied<Learned> | void>;
   /** Reads the change back in place of `check`, for work that takes a while or can fail later. */
-  verify?(context: VerifyContext<Input, S>): Result<Status>;
+  verify?(context: VerifyContext<Input, S, Learned>): Result<Status>;
 }

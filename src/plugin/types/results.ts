@@ -80,10 +80,10 @@ export interface Plan<Input = JsonObject> {
   readonly verifyWithinMs?: number;
 }
 
-/** A change of the same plugin, by its key in `verbs`, with its arguments as they are typed. */
+/** A change of the same plugin, by its key in `verbs`, with its arguments. Only a boolean parameter takes a boolean. */
 export interface Command {
   readonly verb: string;
-  readonly args: { readonly [name: string]: string };
+  readonly args: { readonly [name: string]: string | number | boolean };
 }
 
 export interface Risk {
@@ -94,6 +94,14 @@ export interface Risk {
 
 /** `pending`: as it was when it was planned. `done`: as the plan wants it. `conflict`: neither. */
 export type State = "pending" | "done" | "conflict";
+
+/** What `apply` hands to `verify`. Since version 2. */
+export interface Applied<Learned = JsonObject> {
+  /** A JSON object of up to 4 KiB, such as a job's id. It is stored encrypted until the request ends, and never shown. */
+  readonly learned: Learned;
+  /** A sentence for the record. */
+  readonly message?: string;
+}
 
 export interface Status {
   /** The bot asks again after `running`. `unknown` ends the request as not confirmed. */

@@ -1,15 +1,16 @@
 // Runs the approved change of a plugin. Its functions get a copy of what was approved, and nothing that was typed.
 
 import { poll } from "../../../core/async/poll.ts";
-import { isJsonObject } from "../../../core/json/json.ts";
+import { isJsonObject, type JsonObject } from "../../../core/json/json.ts";
 import type { GoalOutcome } from "../../../core/ports/clusters.ts";
 import type { Effect, EffectKey, SendOutcome } from "../../../core/ports/effects.ts";
 import type { EffectChange } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { hasHiddenValues } from "../../../core/secrets/hidden-values.ts";
 import type { ChangeContext, ServerContext } from "../../../plugin/index.ts";
-import { callOnServer, changesOf, type Hosted, type PluginServer, timeoutsMs } from "./host.ts";
+import { callOnServer, changesOf, connect, type Hosted, type PluginServer, timeoutsMs } from "./host.ts";
 import { httpClient, type Writes } from "./http.ts";
+import { type ApplyResult, applyResult, hideSecrets, secretsIn } from "./learned.ts";
 import { line, readResult } from "./results.ts";
 import * as is from "./shapes.ts";
 
@@ -27,14 +28,19 @@ export function openEffect(hosted: Hosted, change: EffectChange, effectKey: Effe
   if (found === undefined) return null;
   const [key, verb] = found;
   const server = serverFor(hosted, change);
-  const call = <T>(name: string, timeoutMs: number, work: (context: ChangeContext) => Promise<T>) =>
-    callOnServer({ ...hosted, server }, { what: `${key}.${name}`, timeoutMs }, (context) =>
+  const call = <T>(name: string, timeoutMs: number, work: (context: ChangeContext) => Promise<T>, on = server) =>
+    callOnServer({ ...hosted, server: on }, { what: `${key}.${name}`, timeoutMs }, (context) =>
       work({ ...context, ...copyApproved(change, effectKey) }),
     );
-  const verify: Verify = (cursor) =>
-    call("verify", timeoutsMs.verify, async (context) =>
-      readResult(statusShape, await verb.verify?.({ ...context, cursor })),
-    );
+
+  const verify: Verify = async (cursor, learned) => {
+    const ask = async (context: ChangeContext) =>
+      readResult(statusShape, await verb.verify?.({ ...context, cursor, learned: structuredClone(learned ?? null) }));
+    const secrets = secretsIn(learned);
+    const result = await call("verify", timeoutsMs.verify, ask, secrets.length > 0 ? forSecrets(server) : server);
+    return { ...result, message: hideSecrets(result.message, secrets) };
+  };
+
   return {
     // A lost call may still arrive, and the bot can't know what a second one would do.
     retry: "never",
@@ -47,10 +53,10 @@ export function openEffect(hosted: Hosted, change: EffectChange, effectKey: Effe
     async send(deadlineMs, _now, checkAgain) {
       const writes: Writes = { open: 0, accepted: 0, unknown: null };
       const result = await call("apply", deadlineMs, async (context) => {
-        const http = httpClient(server.api, { signal: context.signal, writes, checkAgain });
+        const http = httpClient(connect({ ...hosted, server }, context.signal), { writes, checkAgain });
         const returned = await verb.apply({ ...context, http });
         if (writes.open > 0) throw new Error("it returned before a write was answered; an await may be missing");
-        return readResult(is.optional(line(1_000)), returned);
+        return readResult(applyResult(hosted.host.plugin), returned);
       });
       return sendOutcome(result, writes);
     },
@@ -60,10 +66,10 @@ export function openEffect(hosted: Hosted, change: EffectChange, effectKey: Effe
 
 /** A built-in system knows which of its values are secret, and guards them itself. */
 function serverFor({ host, server }: Hosted, change: EffectChange): PluginServer {
-  return host.builtIn === undefined && hasHiddenValues(change)
-    ? { ...server, api: server.api.forSecretValues() }
-    : server;
+  return host.builtIn === undefined && hasHiddenValues(change) ? forSecrets(server) : server;
 }
+
+const forSecrets = (server: PluginServer): PluginServer => ({ ...server, api: server.api.forSecretValues() });
 
 function copyApproved(change: EffectChange, idempotencyKey: EffectKey): Omit<ChangeContext, keyof ServerContext> {
   const { on, input, before, unshown = null } = structuredClone(change);
@@ -71,26 +77,26 @@ function copyApproved(change: EffectChange, idempotencyKey: EffectKey): Omit<Cha
 }
 
 /** A plugin that failed may have written by means of its own, so only a refusal before any write is certain. */
-function sendOutcome(result: string | undefined | Refusal, writes: Writes): SendOutcome {
+function sendOutcome(result: ApplyResult | Refusal, writes: Writes): SendOutcome {
   if (writes.unknown !== null) return { kind: "unknown", says: writes.unknown };
-  if (!isRefusal(result)) return { kind: "done", ...(result !== undefined && { says: result }) };
+  if (!isRefusal(result)) return { kind: "done", ...result };
   const isCertain = result.code !== "plugin-failed" && writes.accepted + writes.open === 0;
   return isCertain ? { kind: "refused", refusal: result } : { kind: "unknown", says: result.message };
 }
 
 type Status = ReturnType<typeof statusShape>;
-type Verify = (cursor: string | undefined) => Promise<Status | Refusal>;
+type Verify = (cursor: string | undefined, learned: JsonObject | undefined) => Promise<Status | Refusal>;
 
 /** The first poll is early, because most changes show at once. */
 const intervalMs = { firstMs: 100, maxMs: 5_000 };
 const outcomes = { done: "reached", failed: "failed", unknown: "aborted" } as const;
 
 function follow(verify: Verify): NonNullable<Effect["follow"]> {
-  return async (signal, progress, { clock }) => {
+  return async (signal, progress, { clock, learned }) => {
     let last = "nothing was asked";
     let cursor: string | undefined;
     const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
-      const result = await verify(cursor);
+      const result = await verify(cursor, learned);
       const status = isRefusal(result) ? statusAfter(result) : result;
       const { state, message } = status;
       if (state !== "running") return { kind: outcomes[state], message };

@@ -9,6 +9,7 @@ import type { Change, Plugin, ServerContext, Settings } from "../../../plugin/in
 import type { JsonApi } from "../../https/json.ts";
 import { callPlugin } from "./call.ts";
 import { httpReader } from "./http.ts";
+import type { Connection } from "./http-request.ts";
 
 export interface PluginServer<S = unknown> {
   readonly api: JsonApi;
@@ -19,6 +20,8 @@ export interface Host<S = unknown> {
   readonly plugin: Plugin;
   readonly systemName: string;
   readonly settings: Setting<S>;
+  /** The paths to which `http.query` may POST. Default: none. */
+  readonly readOnlyPosts?: readonly string[];
   /** Both take a key of `plugin.verbs`. */
   verbName(key: string): string;
   effectName(key: string): string;
@@ -54,6 +57,11 @@ export interface Hosted {
   readonly server: PluginServer;
 }
 
+export function connect({ host, server }: Hosted, signal: AbortSignal): Connection {
+  const { plugin, readOnlyPosts = [], builtIn } = host;
+  return { api: server.api, signal, plugin, readOnlyPosts, isBuiltIn: builtIn !== undefined };
+}
+
 export function callOnServer<T>(
   { host, server }: Hosted,
   call: { readonly what: string; readonly timeoutMs: number },
@@ -62,6 +70,6 @@ export function callOnServer<T>(
   const { api } = server;
   const settings = { ...(server.settings as Settings) };
   return callPlugin({ ...call, plugin: host.plugin.name }, (signal) =>
-    work({ http: httpReader(api, signal), server: { title: api.system }, settings, signal }),
+    work({ http: httpReader(connect({ host, server }, signal)), server: { title: api.system }, settings, signal }),
   );
 }

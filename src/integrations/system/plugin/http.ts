@@ -1,66 +1,51 @@
 // The HTTP client that a plugin's function gets. Only `apply` gets one that writes, and each write is tracked.
-import type { Json } from "../../../core/json/json.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import type { HttpClient, HttpOptions, HttpReader } from "../../../plugin/index.ts";
+import type { HttpClient, HttpReader, HttpResponse, RawClient, RawReader } from "../../../plugin/index.ts";
 import type { JsonAnswer, JsonApi, JsonRequest } from "../../https/json.ts";
-import { outsidePlugin, RefusalError } from "./call.ts";
-import * as is from "./shapes.ts";
+import { type Connection, toQueryRequest, toRequest } from "./http-request.ts";
+import { exchange, HttpError, jsonOf, textOf } from "./http-response.ts";
 
-class HttpError extends RefusalError {
-  override readonly name = "HttpError";
-  readonly status: number | null;
+export function httpReader(connection: Connection): HttpReader {
+  const get = async <T>(path: string, options: unknown) =>
+    read<T>(connection, toRequest(connection, "GET", { path, options }));
+  const query = async <T>(path: string, body: unknown, options: unknown) =>
+    read<T>(connection, toQueryRequest(connection, { path, body, options }));
 
-  constructor(refusal: Refusal, status: number | undefined) {
-    super(refusal);
-    this.status = status ?? null;
-  }
-}
-
-const pathShape = is.matching(
-  /^\/[^?#\\\s\p{Cc}]{0,8000}$/u,
-  "a string that begins with /, with names through encodeURIComponent, and its query in the option query",
-);
-/** A URL drops these, so a thing named `..` would stand for another. `encodeURIComponent` leaves dots as they are. */
-const dotSegment = /\/(\.|%2e){1,2}(\/|$)/i;
-
-/** Some servers take the method or the address from such headers. */
-const headerName = is.matching(
-  /^(?!(host|authorization|content-length|transfer-encoding|x-(http-)?method(-override)?)$)[\w-]+$/i,
-  "a header that sets no host, method, length or credential",
-);
-const optionsShape = is.object({
-  query: is.optional(is.record(is.string(), is.matching(/^(?!_method$)/, "a parameter that sets no method"))),
-  headers: is.optional(is.record(is.string(), headerName)),
-});
-
-function toRequest(path: string, options: HttpOptions | undefined, signal: AbortSignal): Omit<JsonRequest, "method"> {
-  if (signal.aborted) throw new Error("it used http after its function had ended");
-  if (dotSegment.test(pathShape(path, "a path"))) is.mustBe("a path", "free of the segments “.” and “..”");
-  const { query = {}, headers = {} } = optionsShape(options ?? {}, "options");
-  const lowerCased = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]);
-  return { path, query, headers: Object.fromEntries(lowerCased), signal };
-}
-
-function answered(api: JsonApi, answer: JsonAnswer, signal: AbortSignal): Extract<JsonAnswer, { kind: "answer" }> {
-  if (answer.kind === "answer") return answer;
-  if (signal.aborted) throw new Error("its function ended before an http call was answered; an await may be missing");
-  throw new HttpError(answer.kind === "refused" ? answer.refusal : api.unreachable(answer.says), answer.status);
-}
-
-export function httpReader(api: JsonApi, signal: AbortSignal): HttpReader {
-  return {
-    async get<T>(path: string, options?: HttpOptions): Promise<T | null> {
-      const request = toRequest(path, options, signal);
-      const { status, body } = answered(
-        api,
-        await outsidePlugin(() => api.send({ ...request, method: "GET" })),
-        signal,
-      );
-      if (status === 404) return null;
-      if (body === null) throw new HttpError(api.notUnderstood(), status);
-      return body as T;
-    },
+  const raw: RawReader = {
+    get: sinceVersion2(connection, "raw", get),
+    query: sinceVersion2(connection, "raw", query),
   };
+  const reader: HttpReader = {
+    get: async <T>(path: string, options: unknown) => jsonOf(connection, await get<T>(path, options)),
+    text: sinceVersion2(connection, "text", (path: string, options: unknown) => readText(connection, path, options)),
+    query: sinceVersion2(connection, "query", async <T>(path: string, body: unknown, options: unknown) =>
+      jsonOf(connection, await query<T>(path, body, options)),
+    ),
+    raw,
+  };
+  // It is not in the type. Without it, the first attempt at a search would only be “not a function”.
+  return Object.assign(reader, { post: refusePost });
+}
+
+async function refusePost(): Promise<never> {
+  throw new Error("only apply has http.post. For a POST that only reads, use http.query and readOnlyPosts");
+}
+
+/** A plugin of version 1 must run on every bot that takes that version, so it gets nothing newer. */
+function sinceVersion2<Call>({ plugin }: Connection, name: string, call: Call): Call | (() => Promise<never>) {
+  if (plugin.apiVersion >= 2) return call;
+  return () => Promise.reject(new Error(`http.${name} needs apiVersion: 2`));
+}
+
+async function read<T>(connection: Connection, request: JsonRequest): Promise<HttpResponse<T> | null> {
+  const response = await exchange<T>(connection, request, (whole) => connection.api.send(whole));
+  return response.status === 404 ? null : response;
+}
+
+async function readText(connection: Connection, path: string, options: unknown): Promise<string | null> {
+  const request = toRequest(connection, "GET", { path, options });
+  const headers = { accept: "text/plain, */*;q=0.5", ...request.headers };
+  return textOf(connection, await read(connection, { ...request, headers }));
 }
 
 /** What became of the writes of one `apply`. Those that were certainly refused leave no trace. */
@@ -72,28 +57,43 @@ export interface Writes {
 }
 
 interface Writing {
-  readonly signal: AbortSignal;
   readonly writes: Writes;
   readonly checkAgain: (() => Promise<Refusal | null>) | undefined;
 }
 
-export function httpClient(api: JsonApi, writing: Writing): HttpClient {
+export function httpClient(connection: Connection, writing: Writing): HttpClient {
+  const { api } = connection;
   const write =
     (method: JsonRequest["method"]) =>
-    async <T>(path: string, body?: Json, options?: HttpOptions): Promise<T | null> => {
-      const content = body === undefined ? {} : { body: is.json(body, "the body") };
-      const request = { ...toRequest(path, options, writing.signal), ...content, method };
-      const answer = answered(api, await outsidePlugin(() => sendTracked(api, request, writing)), writing.signal);
+    async <T>(path: string, body?: unknown, options?: unknown): Promise<HttpResponse<T>> => {
+      const request = toRequest(connection, method, { path, body, options });
+      const response = await exchange<T>(connection, request, (whole) => sendTracked(api, whole, writing));
       const address = api.sendsSecrets ? "that path" : `${method} ${path}`;
-      if (answer.status === 404) throw new HttpError(api.message(`it has nothing at ${address}`), 404);
-      return answer.body as T | null;
+      if (response.status === 404) throw new HttpError(api.message(`it has nothing at ${address}`), 404);
+      return response;
     };
+  const rawWrite = (method: JsonRequest["method"]): RawClient["post"] =>
+    sinceVersion2(connection, "raw", write(method));
+  const jsonWrite =
+    (method: JsonRequest["method"]) =>
+    async <T>(path: string, body?: unknown, options?: unknown): Promise<T | null> =>
+      (await write(method)<T>(path, body, options)).body;
+
+  const reader = httpReader(connection);
+  const raw: RawClient = {
+    ...reader.raw,
+    post: rawWrite("POST"),
+    put: rawWrite("PUT"),
+    patch: rawWrite("PATCH"),
+    delete: (path, options) => rawWrite("DELETE")(path, undefined, options),
+  };
   return {
-    ...httpReader(api, writing.signal),
-    post: write("POST"),
-    put: write("PUT"),
-    patch: write("PATCH"),
-    delete: (path, options) => write("DELETE")(path, undefined, options),
+    ...reader,
+    raw,
+    post: jsonWrite("POST"),
+    put: jsonWrite("PUT"),
+    patch: jsonWrite("PATCH"),
+    delete: (path, options) => jsonWrite("DELETE")(path, undefined, options),
   };
 }
 

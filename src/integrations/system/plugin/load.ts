@@ -1,4 +1,5 @@
 // Checks and copies the default export of a plugin's file, and makes an outside system of it.
+import { readOnlyPostLimits } from "../../../core/config/plugins.ts";
 import * as s from "../../../core/config/settings.ts";
 import type { Plugin, Setting } from "../../../plugin/index.ts";
 import type { AnySystem } from "../define.ts";
@@ -8,7 +9,7 @@ import { commandLine } from "./results.ts";
 import * as is from "./shapes.ts";
 import { hostPlugin } from "./system.ts";
 
-const apiVersion = 1;
+const apiVersion = 2;
 
 /** The parser, the policy or the choice of a server gives these a meaning, whatever the verb is. */
 const reservedParams = (
@@ -75,11 +76,18 @@ const changeShape = is.object({
   verify: is.optional(method),
 });
 
+const readOnlyPost: is.Shape<string> = (value, path) => {
+  const { pattern, maxLength } = readOnlyPostLimits;
+  const plainPath = is.matching(new RegExp(pattern), "a whole path such as /search, without %, .., * or a query");
+  return plainPath(is.string(maxLength)(value, path), path);
+};
+
 const pluginShape = is.object({
-  apiVersion: is.oneOf(apiVersion),
+  apiVersion: is.oneOf(1, apiVersion),
   name: word,
   title: commandLine(60),
   settings: is.optional(is.record(setting, nameBesides([]))),
+  readOnlyPosts: is.optional(is.list(readOnlyPost, readOnlyPostLimits.maxItems)),
   health: is.optional(method),
   verbs: is.record((value, path) => (is.fieldOf(value, "run") ? readShape : changeShape)(value, path), word),
 });
@@ -91,6 +99,8 @@ function readDefinition(exported: unknown): Plugin {
   if (typeof version === "number" && version > apiVersion)
     throw new Error(`it needs apiVersion ${version}, and this bot has ${apiVersion}. Upgrade the bot`);
   const plugin = pluginShape(exported, "plugin") as unknown as Plugin;
+  if (plugin.apiVersion === 1 && plugin.readOnlyPosts !== undefined)
+    is.mustBe("plugin.apiVersion", "2 for readOnlyPosts");
   const verbs = Object.entries(plugin.verbs);
   if (verbs.length === 0 || verbs.length > 100) is.mustBe("plugin.verbs", "1 to 100 verbs");
   for (const [key, { examples, params = {} }] of verbs) {
@@ -112,8 +122,16 @@ function toSettings({ settings = {} }: Plugin): s.Setting {
   return s.object("The plugin's own settings.", required, Object.fromEntries(properties));
 }
 
-/** Throws an error for the plugin's author or the admin. `expected` is the system that the configuration names. */
-export function pluginSystem(exported: unknown, expected?: string): AnySystem {
+export interface PluginSystem extends AnySystem {
+  /** The paths that its code asks for. */
+  readonly readOnlyPosts: readonly string[];
+}
+
+/**
+ * Throws an error for the plugin's author or the admin. `expected` is the system that the configuration names, and
+ * `approvedPosts` are the `readOnlyPosts` of its entry. Only the test kit leaves them out, and takes the code's word.
+ */
+export function pluginSystem(exported: unknown, expected?: string, approvedPosts?: readonly string[]): PluginSystem {
   try {
     const plugin = readDefinition(exported);
     const systemName = `plugin-${plugin.name}`;
@@ -121,7 +139,16 @@ export function pluginSystem(exported: unknown, expected?: string): AnySystem {
       throw new Error(`its name is “${plugin.name}”, and the configuration has another`);
     // No built-in verb or effect has a slash, so the bot never takes a plugin's `call` or `membership` for its own.
     const qualify = (key: string): string => `${plugin.name}/${key}`;
-    return hostPlugin({ plugin, systemName, settings: toSettings(plugin), verbName: qualify, effectName: qualify });
+    const { readOnlyPosts = [] } = plugin;
+    const system = hostPlugin({
+      plugin,
+      systemName,
+      settings: toSettings(plugin),
+      verbName: qualify,
+      effectName: qualify,
+      readOnlyPosts: approvedPosts ?? readOnlyPosts,
+    });
+    return { ...system, readOnlyPosts };
   } catch (error) {
     throw new Error(`The plugin's definition is invalid: ${errorText(error)}.`);
   }

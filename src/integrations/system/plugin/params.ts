@@ -9,8 +9,27 @@ import * as is from "./shapes.ts";
 
 export const maxInteger = 999_999_999;
 
-export const typedArgs = (params: api.Params = {}): is.Shape<TypedArgs> =>
+const typedArgs = (params: api.Params = {}): is.Shape<TypedArgs> =>
   is.record(is.string(), is.oneOf(...Object.keys(params)));
+
+/** The arguments of a command in a plan, as a person would type them. */
+export function commandArgs(params: api.Params = {}): is.Shape<TypedArgs> {
+  return (value, path) => {
+    const given = is.record(is.json, is.oneOf(...Object.keys(params)))(value, path);
+    const typed = Object.entries(given).flatMap(([name, arg]) => {
+      const text = typeArg(arg, params[name]?.type === "boolean", `${path}.${name}`);
+      return text === null ? [] : [[name, text] as const];
+    });
+    return Object.fromEntries(typed);
+  };
+}
+
+/** null for a switch that is off. Any text would turn it on. */
+function typeArg(arg: unknown, isSwitch: boolean, path: string): string | null {
+  if (typeof arg === "string") return arg;
+  if (!isSwitch) return typeof arg === "number" ? String(arg) : is.mustBe(path, "a string or a number");
+  return is.oneOf(true, false)(arg, path) ? "" : null;
+}
 
 export function toParams(params: api.Params, call: PluginCall): Params {
   return Object.fromEntries(Object.entries(params).map(([name, param]) => [name, toParam(name, param, call)]));

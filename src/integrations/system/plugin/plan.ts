@@ -7,7 +7,7 @@ import { dayMs } from "../../../core/time/duration.ts";
 import type { SystemDraft } from "../change.ts";
 import { orThrow } from "./call.ts";
 import { changesOf, type Host } from "./host.ts";
-import { settleArgs, typedArgs } from "./params.ts";
+import { commandArgs, settleArgs } from "./params.ts";
 import { commandLine } from "./results.ts";
 import * as is from "./shapes.ts";
 
@@ -35,7 +35,7 @@ function command(host: Host): is.Shape<Invocation> {
   return (value, path) => {
     const changes = changesOf(host);
     const { verb, args } = is.object({ verb: is.oneOf(...changes.keys()), args: is.json })(value, path);
-    return { verb: host.verbName(verb), args: typedArgs(changes.get(verb)?.params)(args, `${path}.args`) };
+    return { verb: host.verbName(verb), args: commandArgs(changes.get(verb)?.params)(args, `${path}.args`) };
   };
 }
 

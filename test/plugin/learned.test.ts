@@ -1,0 +1,96 @@
+// Tests what a plugin's apply may hand to its verify, and how that is stored.
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { test } from "node:test";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import type { Clock } from "../../src/core/ports/clock.ts";
+import type { Request } from "../../src/core/records/request.ts";
+import type { VerifyContext } from "../../src/plugin/index.ts";
+import { decryptRequest, encryptRequest } from "../../src/store/encryption.ts";
+import { sampleRequest } from "../store/samples.ts";
+import { serveFlags } from "./hosted.ts";
+
+const { server, hosted } = await serveFlags();
+const clock = { wait: async () => undefined } as unknown as Clock;
+
+async function send(returned: unknown, apiVersion = 2) {
+  return (await hosted({ apply: () => returned }, {}, { apiVersion }).effect()).send(5_000, 0);
+}
+
+/** Returns every sentence that people would see. */
+async function follow(verify: (context: VerifyContext) => unknown, learned?: JsonObject): Promise<string> {
+  const effect = await hosted({ verify }, {}, { apiVersion: 2 }).effect();
+  const messages: string[] = [];
+  const { signal } = new AbortController();
+  const end = await effect.follow?.(signal, ({ message }) => messages.push(message), { answer: "", learned, clock });
+  return [...messages, end?.message].join("\n");
+}
+
+test("apply hands on a small JSON object, and nothing else", async () => {
+  const learned = { job: 1 };
+  assert.deepEqual(await send({ learned, message: "Started." }), { kind: "done", learned, says: "Started." });
+  assert.deepEqual(await send("Started."), { kind: "done", says: "Started." });
+  const mistakes = [
+    [{ job: 1 }, /a string, or \{ learned/],
+    [{ learned: 1 }, /learned must be a plain object/],
+    [{ learned: { at: new Date(0) } }, /must be JSON, not a Date/],
+    [{ learned: { text: "ü".repeat(2_048) } }, /at most 4096 bytes/],
+  ] as const;
+  for (const [returned, message] of mistakes) {
+    const sent = await send(returned);
+    assert.match(sent.kind === "unknown" ? sent.says : "", message);
+  }
+});
+
+test("in version 1, an object from apply stays a mistake", async () => {
+  assert.match(JSON.stringify(await send({ learned: { job: 1 } }, 1)), /"unknown".*must be a string.*apiVersion: 2/);
+});
+
+test("verify gets its own copy each time, or null, and its cursor apart from it", async () => {
+  const verify = ({ learned, cursor }: VerifyContext) => {
+    const message = JSON.stringify([learned, cursor]);
+    Object.assign(learned ?? {}, { job: 2 });
+    return { state: cursor === undefined ? "running" : "done", message, cursor: "next" };
+  };
+  assert.equal(await follow(verify, { job: 1 }), '[{"job":1},null]\n[{"job":1},"next"]');
+  assert.equal(await follow(verify), '[null,null]\n[null,"next"]');
+});
+
+test("Guarantee (plugins): A secret in what apply learned is in no sentence of the plugin or its server", async () => {
+  const learned = { job: "nightly", copy: "plumtree", auth: { token: "plumtree" } };
+  assert.partialDeepStrictEqual(await send({ learned, message: "nightly has plumtree" }), {
+    says: "nightly has [redacted]",
+  });
+  assert.match(await follow(() => assert.fail("nightly has plumtree"), learned), /nightly has \[redacted\]/);
+
+  const verify = async ({ http }: VerifyContext) => {
+    server.failNext("GET", { status: 400, body: { error: "plumtr… is wrong" } });
+    return { state: "failed", message: await http.get("/jobs").catch(String) };
+  };
+  assert.match(await follow(verify, learned), /^(?!.*plumtr).*400/);
+});
+
+test("it is stored encrypted, kept while its key is missing, and erased at the end", () => {
+  const encryptor = { key: randomBytes(32), random: randomBytes };
+  const step = { index: 0, object: "x", state: "written", says: "", resourceVersion: null, auditId: null } as const;
+  const execution = {
+    runner: "a",
+    fence: 1,
+    leaseUntil: 0,
+    startedAt: 0,
+    steps: [{ ...step, learned: { a: "plum" } }],
+  };
+  for (const sensitive of [false, true]) {
+    const plan = { ...sampleRequest().plan, sensitive };
+    const request: Request = sampleRequest({ state: "verifying", execution, plan });
+    const { body, secret } = encryptRequest(request, encryptor);
+    assert.ok(typeof secret === "object" && secret !== null);
+    assert.deepEqual(body.execution?.steps, [step]);
+    assert.deepEqual(decryptRequest(body, secret.sealed, encryptor.key), request);
+
+    const unreadable = decryptRequest(body, secret.sealed, randomBytes(32));
+    assert.deepEqual(encryptRequest(unreadable, encryptor), { body, secret: "as-stored" });
+    const ended = encryptRequest({ ...request, state: "failed" }, encryptor);
+    assert.deepEqual([ended.secret, ended.body.execution?.steps], [null, [step]]);
+  }
+});
