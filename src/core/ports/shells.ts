@@ -4,7 +4,7 @@ import type { RequestId } from "../ids.ts";
 import type { Recording, RecordingChunk, RecordingState } from "../records/recording.ts";
 import type { Shell, ShellState } from "../records/shell.ts";
 
-export interface ShellFilter {
+interface ShellFilter {
   readonly states: readonly ShellState[];
   /** The holder's Slack user id. */
   readonly holder?: string;
@@ -24,7 +24,7 @@ export interface ShellWrites extends ShellReads {
   remove(id: string): Promise<void>;
 }
 
-export interface RecordingFilter {
+interface RecordingFilter {
   readonly state: RecordingState;
   readonly writtenBefore?: number;
   readonly limit: number;
