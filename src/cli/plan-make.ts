@@ -100,6 +100,7 @@ async function planAndDecide(
   const plan = await preparePlan({ config, effects: noEffects }, ports as Partial<Ports> as Ports, {
     action: parsed.action,
     args: invoked.args,
+    invocation: invoked.invocation,
     commandContext: { person, requestedAt: now, channelId: "", reason: parsed.reason },
     digestKey: "plan",
   });

@@ -2,6 +2,7 @@
 import { bold, message, type Part } from "../core/messages/message.ts";
 import type { Form } from "../core/ports/surface.ts";
 import type { FieldConflict } from "../core/refusal-details.ts";
+import { escapedText } from "../core/verbs/command-text.ts";
 import { formatFieldManager } from "../kubernetes/field-managers.ts";
 import type { Deps } from "./deps.ts";
 import { commandText } from "./resolve/command-text.ts";
@@ -61,6 +62,22 @@ export function manifestForm(deps: Pick<Deps, "clusters">, parsed: Parsed, conte
       },
       ...(isChange ? [{ ...reasonField, initial: parsed.reason ?? "" }] : []),
     ],
+  };
+}
+
+/** The place and the reason have fields, so they are not in its text. */
+export function deletionForm(deps: Pick<Deps, "clusters">, parsed: Parsed, context: DefaultScope): Form {
+  const { action, typed, dryRun, leftOutFlags } = parsed;
+  const form = manifestForm(deps, parsed, context, escapedText(commandText(action, typed, { dryRun, leftOutFlags })));
+
+  const effect = dryRun ? "Shows what would be deleted" : "“Request” asks to delete the objects";
+  const source = typed.filename === "-" ? "" : " The bot reads no path or URL: paste the manifest, or upload it.";
+  return {
+    ...form,
+    title: "Delete by a manifest",
+    intro: `${effect}. Only their kinds, names and namespaces count.${source}`,
+    pastedLine: escapedText(commandText(action, typed, { ...parsed, place: parsed })),
+    fields: form.fields.map((field) => (field.name === "cluster" ? { ...field, hint: "Where they are" } : field)),
   };
 }
 

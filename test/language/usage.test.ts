@@ -15,7 +15,10 @@ const action = (name: string) => {
 
 test("usage lines read as kubectl's", () => {
   assert.equal(formatUsage(action("rollback")), "rollback TARGET [--to REVISION] [--now]");
-  assert.equal(formatUsage(action("scale")), "scale TARGET N [--for DURATION] [--undo-if-worse] [--via helm|cluster]");
+  assert.equal(
+    formatUsage(action("scale")),
+    "scale TARGET [NAME…] N [--selector SELECTOR] [--all] [--for DURATION] [--undo-if-worse] [--via helm|cluster]",
+  );
   assert.equal(formatUsage(action("status")), "status [TARGET]");
   assert.equal(
     formatUsage(action("set image")),

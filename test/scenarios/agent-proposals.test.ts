@@ -99,6 +99,18 @@ describe("proposals", () => {
     assert.match(textOf(await apply("no")), new RegExp(`^Plan ${id}: cancelled.* If you sent another manifest now`));
   });
 
+  test("`delete -f` takes its objects from the manifest, which its key holds too", async () => {
+    const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: checkout-settings }\n";
+    const remove = (text: string) =>
+      propose(agent(ben), "kubectl delete -f - -n shop", { manifest: text, idempotency_key: "k2" });
+    const plan = await remove(manifest);
+    assert.match(textOf(plan), /Delete ConfigMap checkout-settings in shop/);
+    assert.equal(idOf(await remove(manifest)), idOf(plan));
+    assert.equal(refusalOf(await remove(flags("no"))), "key-reused");
+    assert.equal(refusalOf(await propose(agent(ben), "delete -f app.yaml")), "missing-argument");
+    await withdraw(agent(ben), idOf(plan));
+  });
+
   test("Guarantee (agents): An agent that repeats a proposal gets one card with a counter, even after a denial", async () => {
     const loop = (n: number) =>
       propose(agent(chloe), "restart shop/search", {

@@ -112,4 +112,9 @@ test("cards of changes through Git", async (t) => {
     assert.match(held, /will revert/);
     assert.doesNotMatch(held, /by commit/);
   });
+
+  await t.test("Guarantee (git): A workload that takes its replicas from Git is not patched among others", async () => {
+    const answer = await ask("scale shop/search marketing/referrals 7");
+    assert.match(answer, /Nothing was requested: referrals goes through Git.*scale search.*scale referrals/s);
+  });
 });

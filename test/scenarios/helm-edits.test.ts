@@ -222,6 +222,12 @@ test("with helm.upgradeByDefault", async (t) => {
   staging.cluster.advance(5_000);
   await testEnv.startBot({ pace: noRateLimit });
 
+  await t.test("several workloads are scaled together only with --via cluster", async () => {
+    const plan = (flags: string) => sendCommand(testEnv, ana, `scale typed kept 7 --dry-run ${flags}`);
+    assert.match(await plan(""), /typed goes through Helm and kept goes through Helm/);
+    assert.match(await plan("--via cluster"), /Scale 2 deployments/);
+  });
+
   await t.test("a typed command upgrades the release, unless it has --via cluster", async () => {
     await requestAndComplete(testEnv, ana, "scale typed 3 --via cluster");
     assert.deepEqual(stateOf(testEnv, "typed"), { tag: "v1", replicas: 3, revision: 1, values: {} });

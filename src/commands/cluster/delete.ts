@@ -6,6 +6,7 @@ import { fullName, kindTitle, type ObjectRef, pathOf, resourceName } from "../..
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { formatList } from "../../core/text/format-list.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { moreTargets } from "../../core/verbs/more-targets.ts";
@@ -17,7 +18,7 @@ import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { selectorParams } from "../../kubernetes/selectors/typed.ts";
-import { checkNotDeleting, readObjects } from "./deletion/objects.ts";
+import { checkNotDeleting, listAbsent, readObjects } from "./deletion/objects.ts";
 import { deletionUndo } from "./deletion/undo.ts";
 
 interface Facts {
@@ -45,11 +46,12 @@ export const deleteObject = defineChange({
   params: {
     target: target({ kinds: [], scope: "object", label: "Object", summary: "the object, with its kind" }),
     others: moreTargets(maxDeleted, "more objects; or the names, after a kind"),
-    // Dispatch replaces these four with the names of the objects that they select.
+    // Dispatch replaces these five with the names of the objects that they select.
     selector: { ...selectorParams.selector, summary: "those with these labels, as app=checkout" },
     fieldSelector: { ...selectorParams.fieldSelector, summary: "those with these fields, as status.phase=Failed" },
     all: onOff("all of this kind in the namespace"),
     allNamespaces: onOff("select in every namespace"),
+    filename: flag({ usage: "FILE", summary: "the objects of a manifest that you paste or attach; also -f" }),
     force: onOff("remove a pod at once, without waiting for its node to stop it"),
     gracePeriod: flag({ usage: "0", summary: "as in kubectl; only 0, with --force" }),
     cascade: parsedFlag({ usage: "background|orphan", summary: "orphan keeps a workload's pods" }, readCascade),
@@ -79,11 +81,13 @@ export const deleteObject = defineChange({
     const skipped = objects.flatMap((live) => checkNotDeleting(live, args) ?? []);
     const left = objects.filter((live) => checkNotDeleting(live, args) === null);
     if (left.length === 0 && skipped[0] !== undefined) return skipped[0];
+    const absent = listAbsent(objects, args);
     const about = ({ ref }: Live, line: string) => (left.length === 1 ? line : `${ref.name}: ${line}`);
     const keptApps = left.filter((live) => isApp(live) && !deletesDeployed(live.object));
     const highlights = keptApps.map((live) =>
       about(live, "What it deploys is not deleted, and stops following its source."),
     );
+    if (absent.length > 0) highlights.push(`Left out, since they don't exist: ${formatList(absent, 5)}.`);
     if (keepsOwned) highlights.push("Pods and other owned objects stay, without their owner.");
     const waits = left.flatMap((live) => finalizerNotes(live).map((note) => about(live, note)));
     if (args.force) highlights.push(...waits);

@@ -1,41 +1,35 @@
-// `scale`: sets a workload's number of replicas through the scale subresource, as kubectl does.
+// `scale`: sets the number of replicas of one workload, or of several in one request.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, formatObjectInProse, guardedMergePatch, mergePatch } from "../../changes/drafts/change.ts";
-import { digestOf, shortDigest } from "../../core/json/digest.ts";
-import { type JsonObject, mapAt, numberAt } from "../../core/json/json.ts";
-import { fieldManager, fullName, type KubeObject, labelsOf, pathOf } from "../../core/kube/kube.ts";
-import { type Edits, replicasPath } from "../../core/records/edit.ts";
-import type { BoundFields } from "../../core/records/object-change.ts";
-import type { Draft } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
-import { counted } from "../../core/text/plural.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import { replicasPath } from "../../core/records/edit.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { parsedWord, target, wholeNumber } from "../../core/verbs/params.ts";
-import { controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
-import { templateImages } from "../../kubernetes/history.ts";
-import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
-import { refuseGone, requireCluster } from "../../kubernetes/live/live.ts";
-import { toObservations, type Workload } from "../../kubernetes/live/neighbours.ts";
-import { isRollout } from "../../kubernetes/live/rollouts.ts";
-import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
-import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/with-rollouts.ts";
-import { lostClaimRisks } from "../../kubernetes/lost-claims.ts";
-import { normalizeObject } from "../../kubernetes/normalise.ts";
-import { isAppliedWith, ownershipFacts } from "../../kubernetes/ownership.ts";
-import { formatRunBy, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
-import { offerAutoscale } from "./autoscalers/offer.ts";
+import { checkOneOrEach, moreTargets } from "../../core/verbs/more-targets.ts";
+import { onOff, type Param, parsedWord, target, wholeNumber } from "../../core/verbs/params.ts";
+import { selectorParams } from "../../kubernetes/selectors/typed.ts";
+import { locateByName } from "./deletion/objects.ts";
 import { forFlag, undoIfWorseFlag, viaFlag } from "./edits/edit-flags.ts";
 import { patchScales } from "./rights/access.ts";
+import { draftScale, readScalable, type Scalable } from "./scaling/one.ts";
+import { draftSeveral } from "./scaling/several.ts";
 import { scalable } from "./workloads/workloads.ts";
 
-const replicas = { usage: "N", summary: "the number of replicas", min: 0, max: 10_000 };
+/** A card lists this many objects one by one. */
+const maxScaled = 20;
 
-interface Facts {
-  readonly live: WorkloadWithRollouts;
-  /** The Scale subresource; for a Rollout, the object itself. */
-  readonly scale: KubeObject;
+const count = { usage: "N", summary: "the number of replicas", min: 0, max: 10_000 };
+const readCount = wholeNumber(count);
+
+function readCounts(text: string): readonly number[] | Refusal {
+  const counts = text.split(",").map(readCount);
+  if (counts.every((one) => typeof one === "number")) return counts;
+
+  const whole = readCount(text);
+  return isRefusal(whole) ? whole : [whole];
 }
+
+const replicas: Param<readonly number[]> = { ...parsedWord(count, readCounts), isPerTarget: true };
 
 export const scale = defineChange({
   name: "scale",
@@ -55,110 +49,30 @@ export const scale = defineChange({
       label: "Workload or Rollout",
       summary: "the workload or Rollout",
     }),
-    replicas: parsedWord(replicas, wholeNumber(replicas)),
+    others: moreTargets(maxScaled, "more workloads; or the names, after a kind"),
+    replicas,
+    // Dispatch replaces these two with the names of the workloads that they select.
+    selector: { ...selectorParams.selector, summary: "those of a kind with these labels, as tier=web" },
+    all: onOff("all of this kind in the namespace"),
     for: forFlag,
     undoIfWorse: undoIfWorseFlag,
     via: viaFlag,
   },
   needs: ["clusters"],
-  observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
-    const live = await readWithRollouts(clusters, args.target);
-    if (isRefusal(live)) return live;
-    if (isRollout(live.ref))
-      return { live, scale: { ...live.object, spec: { replicas: 1, ...mapAt(live.object, "spec") } } };
-    const cluster = requireCluster(clusters, args.target.cluster);
-    if (isRefusal(cluster)) return cluster;
-    const scaleObject = await cluster.readSub(live.ref, "scale");
-    if (isRefusal(scaleObject)) return scaleObject;
-    return scaleObject === null ? refuseGone(live.ref) : { live, scale: scaleObject };
-  },
-  decide: ({ live, scale: current }, args, { isAhead, declared }) => {
-    const count = numberAt(current, 0, "spec", "replicas");
-    // A migration to a Rollout ends with the removal of the Deployment's own pods.
-    const redirect = count > 0 && args.replicas === 0 ? null : redirectToRollout(live, "scale", String(args.replicas));
-    if (redirect !== null) return redirect;
-    // If the owner declares no replica count, the current one applies.
-    const from = numberAt(declared?.object, count, "spec", "replicas");
-    const largestCount = Math.max(from, count);
-    const workload = withPodTemplate(live);
-    const risks = [
-      ...scalingOwnershipRisks(workload, { from: largestCount, to: args.replicas }),
-      ...(args.replicas < largestCount ? lostClaimRisks(live) : []),
-    ];
-    const edits: Edits = { object: live.ref, fields: [{ path: replicasPath, before: from, after: args.replicas }] };
-    // If an autoscaler sets the replicas, no other owner is edited.
-    const isAutoscaled = risks.some(({ kind }) => kind === "autoscaler-owns") && declared === undefined;
-    const ownerEdits = isAutoscaled ? {} : { edits };
-    if (count === args.replicas && from === count && isAhead !== true) {
-      const name = fullName(live.ref);
-      const hint = `Are they ready? \`/ops status ${name}\``;
-      const refusal = refuse("already-so", `${name} already has ${counted(count, "replica")}.`, hint);
-      return isAutoscaled ? refusal : withDetail({ kind: "edits", edits }, refusal);
-    }
-    const body: JsonObject = { spec: { replicas: args.replicas } };
-    const bound = count === 0 ? { bound: templateBinding(workload) } : {};
-    const base = draft({
-      title: `Scale ${formatObjectInProse(live.ref)} from ${from} to ${counted(args.replicas, "replica")}`,
-      changes: [
-        {
-          kind: "object",
-          object: live.ref,
-          operation: "update",
-          call: {
-            method: "PATCH",
-            path: pathOf(live.ref, "scale"),
-            query: { fieldManager, fieldValidation: "Strict" },
-            contentType: mergePatch,
-            body,
-            guard: "body-metadata",
-          },
-          labels: labelsOf(live.object),
-          before: normalizeObject(current),
-          ...bound,
-        },
-      ],
-      ...ownerEdits,
-      goals: [{ kind: "replicas", object: live.ref, replicas: args.replicas }],
-      undo: {
-        kind: "command",
-        invocation: { verb: "scale", args: { target: fullName(live.ref), replicas: String(from) } },
-        says: `Scale back to ${from}`,
-      },
-      risks,
-      ...offerAutoscale(live, { from: count, to: args.replicas }),
-      // The Scale in the plan has no owner references.
-      notes: controllerNotes(live.object, "update"),
-      observations: toObservations(live.neighbours),
+  observe: async ({ clusters }, args): Promise<readonly Scalable[] | Refusal> => {
+    const targets = [args.target, ...args.others];
+    const mismatch = checkOneOrEach(args.replicas.length, targets.length);
+    if (mismatch !== null) return mismatch;
+
+    const read = await mapConcurrently(targets, 8, async (one) => {
+      const ref = typeof one === "string" ? await locateByName(clusters, one) : one;
+      return isRefusal(ref) ? ref : readScalable(clusters, ref);
     });
-    if (live.rollouts.length > 0) return withOwnPodsOnlyNote(live, base);
-    if (!isRollout(live.ref)) return base;
-    const goals = [rolloutGoal(live, { after: "scale", hash: "", replicas: args.replicas })];
-    return { ...base, changes: [{ ...guardedMergePatch(live, body, []), ...bound }], goals };
+    return read.find(isRefusal) ?? read.filter((one): one is Scalable => !isRefusal(one));
+  },
+  decide: (all, args, context) => {
+    const [[only], [to]] = [all, args.replicas];
+    if (all.length === 1 && only !== undefined && to !== undefined) return draftScale(only, to, context);
+    return draftSeveral(all, args, context);
   },
 });
-
-/** Scaling up from zero starts a template that no pod runs yet. The Scale object does not show it. */
-function templateBinding({ object }: Workload): BoundFields {
-  const template = mapAt(object, "spec", "template");
-  return {
-    fields: [],
-    facts: { "pod template": `${templateImages(template).join(", ")} (${shortDigest(digestOf(template))})` },
-  };
-}
-
-function withOwnPodsOnlyNote(live: WorkloadWithRollouts, base: Draft): Draft {
-  return {
-    ...base,
-    title: `${base.title}, and leave the pods of its Rollout running`,
-    highlights: [`${formatRunBy(live)} Only the Deployment's own pods stop.`],
-    undo: { kind: "none", because: "apply the Deployment with its old replicas." },
-  };
-}
-
-/** Keeps only the risks that apply: scaling up disrupts no pod, and an autoscaler is inactive at zero replicas. */
-function scalingOwnershipRisks({ object, ref, neighbours }: Workload, { from, to }: { from: number; to: number }) {
-  const disruptionBudgets = to > from ? [] : neighbours.disruptionBudgets;
-  const autoscalers = to === 0 ? [] : neighbours.autoscalers;
-  const facts = ownershipFacts(object, fullName(ref), { autoscalers, disruptionBudgets });
-  return isAppliedWith(object, "spec", "replicas") ? facts : facts.filter(({ kind }) => kind !== "kubectl-owns");
-}

@@ -37,6 +37,8 @@ export interface Param<T> {
   readonly isAlone?: true;
   /** For `rest`: further targets, up to this many in all. See `more-targets.ts`. */
   readonly maxTargets?: number;
+  /** For a word after several targets: it is one value for all of them, or a comma-separated list with one for each. */
+  readonly isPerTarget?: true;
   /** For a flag: a first word that matches this pattern is its value. */
   readonly bare?: RegExp;
   /** For a flag: how many of the words after it are its value, if that can be several without quotes. */

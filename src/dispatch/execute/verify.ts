@@ -20,6 +20,7 @@ import { endDuplicatesLater } from "./already-done.ts";
 import { watchEffect } from "./apply-effect.ts";
 import { watchLeaseMs } from "./context.ts";
 import { withNotRestored } from "./not-restored.ts";
+import { withWorkloadNames } from "./scaled-outcomes.ts";
 import { scheduleMark } from "./schedule-mark.ts";
 import { findEntry } from "./setting-entry.ts";
 import { verifyPasskeyStored } from "./store-passkey.ts";
@@ -192,7 +193,8 @@ async function watchGoals(
       }),
     ),
   );
-  const withPods = await execution.pods.stayUp(execution, outcomes, { ...watch, progress: report });
+  const named = withWorkloadNames(request.plan, outcomes);
+  const withPods = await execution.pods.stayUp(execution, named, { ...watch, progress: report });
   return verifyServices(execution, withPods, { plan: request.plan, signal: watch.signal, progress: report });
 }
 

@@ -64,9 +64,18 @@ export function preparePlan(deps: PlanContext, given: Ports, input: PlanInput): 
 
 async function planOnce(deps: PlanContext, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
   const build = (scoped: Ports, next: PlanInput) => buildPlan(deps, scoped, next);
-  const plan = await (input.action.edits === undefined ? build(ports, input) : planEdit({ ports, input, build }));
+  const plan = await (input.action.edits === undefined ? build(ports, input) : planEdits({ ports, input, build }));
   if (isRefusal(plan) || (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] !== true) return plan;
   return withUndo({ config: deps.config, effects: deps.effects, ports, plan: build }, input, plan);
+}
+
+async function planEdits(planning: EditPlanning): Promise<Plan | Refusal> {
+  const { invocation, action, args } = planning.input;
+  const { others = [] } = args as { readonly others?: readonly string[] };
+  if (others.length === 0) return planEdit(planning);
+
+  if (invocation === undefined) throw new Error(`${action.name} has several targets, and no invocation`);
+  return (await import("./several-edits.ts")).planSeveral(planning, invocation.args, planEdit);
 }
 
 async function planEdit(planning: EditPlanning): Promise<Plan | Refusal> {

@@ -26,6 +26,7 @@ import { findPodCommand } from "../../core/records/pod-command.ts";
 import { findSql } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
+import { splitByTarget } from "../../core/verbs/more-targets.ts";
 import { isTextParam } from "../../core/verbs/text-params.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
 import { editSideEffects, isAt, withEdits } from "./edit-questions.ts";
@@ -163,7 +164,7 @@ export function otherVerbQuestions(
     (releaseIn(plan.changes) ?? findCommit(plan.changes))?.sameAs ?? [],
   ].flat();
   const { target } = invocation.args;
-  if (invocation.args.others !== undefined) planned.push(...singleCommands(invocation, plan, scope));
+  if (invocation.args.others !== undefined) planned.push(...singleCommands({ action, invocation }, plan, scope));
   const declared = (action.alsoDecidedAs ?? [])
     .filter((verb) => !planned.some((other) => other.verb === verb))
     .map((verb) => ({ verb, args: verb === "apply" || target === undefined ? {} : { target } }));
@@ -171,11 +172,16 @@ export function otherVerbQuestions(
 }
 
 /** Each of several objects must also pass alone, so that none gains from the name or the risks of another. */
-function singleCommands(command: Invocation, plan: Pick<Plan, "changes" | "risks">, scope: Pick<Question, "places">) {
-  const { others: _, ...args } = command.args;
+function singleCommands(
+  { action, invocation: command }: Verb,
+  plan: Pick<Plan, "changes" | "risks">,
+  scope: Pick<Question, "places">,
+) {
+  const { others: _, ...shared } = command.args;
+  const alone = new Map(splitByTarget(action, command.args).map((args) => [args.target, args]));
   return objectChanges(plan.changes).map(({ object }) => ({
     verb: command.verb,
-    args: { ...args, target: exactName(object) },
+    args: alone.get(exactName(object)) ?? { ...shared, target: exactName(object) },
     places: scope.places.filter((place) => isAt(place, object)),
     ...riskFields(plan.risks.filter((risk) => risk.object === fullName(object))),
   }));
@@ -249,5 +255,7 @@ export function withoutDocuments({ action, invocation }: Verb): Question["args"]
     name !== undoIfWorseParam &&
     !isTextParam(action.runsText, name) &&
     !["document", "field"].includes(action.params[name]?.place ?? "");
-  return Object.fromEntries(Object.entries(invocation.args).filter(([name]) => isKept(name)));
+  // Rules know one value, as in `replicas`. That of each further target is in a step.
+  const [first] = invocation.args.others === undefined ? [] : splitByTarget(action, invocation.args);
+  return Object.fromEntries(Object.entries({ ...invocation.args, ...first }).filter(([name]) => isKept(name)));
 }

@@ -15,8 +15,10 @@ import { existingFirst } from "../../changes/render/existing-first.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts } from "../../changes/render/request.ts";
 import { findCommonRisks, riskParts } from "../../changes/render/risks.ts";
+import { scaledPart } from "../../changes/render/scaled.ts";
 import { shownRisks } from "../../changes/render/shown-risks.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
+import { scalesSeveral } from "../../changes/scaled.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { foldParts } from "../../core/messages/folded.ts";
 import type { Piece } from "../../core/messages/message.ts";
@@ -52,7 +54,7 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
     ...accessParts(plan),
     ...canaryParts(plan),
     ...(isCommand ? ownParts : []),
-    ...(objects.length > objectsShown ? groupedParts(objects) : changeLines(objects, plan.access !== undefined)),
+    ...objectParts(plan, objects),
     ...linesParts(others.filter((content) => content.kind === "lines")),
     ...(isCommand ? [] : ownParts),
     ...cardEssentialParts(plan),
@@ -61,6 +63,11 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
     // For a setting, the notes say when it takes effect. Notes about objects are shown in the form.
     ...(objects.length > 0 ? [] : plan.notes.map((note) => ({ kind: "small", text: sentence(note) }) as const)),
   ];
+}
+
+function objectParts(plan: Plan, objects: readonly PreviewedChange[]): readonly Piece[] {
+  if (scalesSeveral(plan)) return [scaledPart(objects)];
+  return objects.length > objectsShown ? groupedParts(objects) : changeLines(objects, plan.access !== undefined);
 }
 
 /** Whether the card has a line for every changed field, with all that differs in its values. */

@@ -8,11 +8,13 @@ import { message, person } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
-import type { OfferedUndo } from "../../core/records/plan.ts";
+import type { Invocation, OfferedUndo } from "../../core/records/plan.ts";
 import { isApprovedWithRun, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { hasWrittenNothing } from "../../core/records/unwritten.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
+import { joinTargets, splitByTarget } from "../../core/verbs/more-targets.ts";
 import type { Deps } from "../deps.ts";
 import { approvalRequestMessage, unansweredMessage } from "../render/approval-request.ts";
 import { replacedCard, requestCard, resultMessage } from "../render/card.ts";
@@ -110,7 +112,25 @@ export function undoCommand(deps: Pick<Deps, "verbs">, request: Request, change?
   if (request.timedStatus?.isReturned || hasWrittenNothing(request)) return null;
   if (request.execution !== null && (isUnmerged(request) || request.execution.commit?.replacedAt)) return null;
   const action = deps.verbs.get(invocation.verb);
-  return action === undefined ? null : `${commandText(action, invocation.args)} --dry-run`;
+  if (action === undefined) return null;
+
+  const isSeveral = undo.kind === "command" && invocation.args.others !== undefined;
+  const args = isSeveral ? onlyWritten(action, invocation.args, request) : invocation.args;
+  return args === null ? null : `${commandText(action, args)} --dry-run`;
+}
+
+/** Such an undo has one target for each change. An object that the request did not write may have somebody else's value. */
+function onlyWritten(action: AnyAction, args: Invocation["args"], request: Request): Invocation["args"] | null {
+  if (request.execution === null) return args;
+
+  const written = writtenIndexes(request);
+  const undone = splitByTarget(action, args).filter((_, index) => written.includes(index));
+  return undone.length === 0 ? null : joinTargets(action, undone);
+}
+
+function writtenIndexes({ execution }: Request): readonly number[] {
+  const steps = execution?.steps ?? [];
+  return steps.filter(({ state }) => ["written", "changed", "found-done"].includes(state)).map(({ index }) => index);
 }
 
 function card(request: Request, message: OutboxMessage["message"]): OutboxMessage {

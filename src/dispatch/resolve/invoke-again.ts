@@ -80,7 +80,7 @@ function exactScope(clusters: Clusters, text: string): Target | null {
 type Need = "needed" | "optional";
 
 /** The first of several targets is optional: the request itself may have deleted it by now. */
-async function exactObject(clusters: Clusters, text: string, need: Need): Promise<ObjectRef | Refusal> {
+export async function exactObject(clusters: Clusters, text: string, need: Need): Promise<ObjectRef | Refusal> {
   const parts = readTarget(text, () => true);
   if (isRefusal(parts)) return parts;
   const cluster = parts.cluster === null ? null : clusters.get(parts.cluster);

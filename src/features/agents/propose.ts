@@ -1,11 +1,14 @@
 // Turns an agent's proposed change into a request of its person, which waits for other people's votes.
+
 import { checkReason } from "../../approvals/policy/reason.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import type { Person } from "../../core/person.ts";
 import type { Proposal } from "../../core/ports/agents.ts";
-import type { ProposalKey } from "../../core/records/agent.ts";
+import type { ProposalKey, ProposalOptions } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import { listsByManifest } from "../../core/verbs/more-targets.ts";
 import type { Parsed } from "../../dispatch/api/arguments.ts";
 import type { PersonRate } from "../../dispatch/api/commands.ts";
 import { findByIdempotencyKey, isErased } from "../../dispatch/api/requests.ts";
@@ -20,13 +23,13 @@ export async function propose(
   { person, attempts }: { readonly person: Person; readonly attempts: PersonRate },
   proposal: Proposal,
 ): Promise<{ readonly id: RequestId; readonly isUncompared: boolean } | Refusal> {
-  const proposing = { key: proposalKey(person, proposal), manifest: proposal.manifest };
+  const proposing = toOptions(commandDeps, person, proposal);
   // Look up the key before planning. After the change is made, the same command may mean another change, or none.
   const earlier = await findByIdempotencyKey(commandDeps.deps.store.requests, proposing);
   if (earlier !== null)
     return isRefusal(earlier)
       ? earlier
-      : { id: earlier.id, isUncompared: isErased(earlier) && proposal.manifest !== null };
+      : { id: earlier.id, isUncompared: isErased(earlier) && proposing.manifest !== null };
   const reason = proposal.reason.trim();
   if (reason === "") return refuse("missing-argument", "The reason is empty.", "Tell the approvers why, in “reason”.");
   const refused = checkReason({ kind: "optional" }, reason, "ask for") ?? (await attempts.take(person.account.userId));
@@ -36,6 +39,17 @@ export async function propose(
   if (isRefusal(answer)) return answer;
   if (answer.request === undefined) throw new Error("a proposal was answered without its request");
   return { id: answer.request, isUncompared: false };
+}
+
+/** The manifest of `delete -f` is not stored, so its key stands for it. Nobody can test a guess at it without that key. */
+function toOptions({ deps }: CommandDeps, person: Person, proposal: Proposal): ProposalOptions {
+  const { command, manifest } = proposal;
+  const key = proposalKey(person, proposal);
+  if (key === null || manifest === null) return { key, manifest };
+
+  const parsed = deps.language.parse(escapedText(command), deps.verbs);
+  if (isRefusal(parsed) || !listsByManifest(parsed.action, parsed.typed, true)) return { key, manifest };
+  return { key: { ...key, said: digestOf([proposal.key, command.trim(), manifest]) }, manifest: null };
 }
 
 /** A key belongs to one agent. The same text from another person or client is a different key. */

@@ -6,6 +6,7 @@ import type { CommandInput, Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
+import { listsByManifest } from "../../core/verbs/more-targets.ts";
 import type { Parsed } from "../../dispatch/api/arguments.ts";
 import { replyAs, reportCredential } from "../../dispatch/api/commands.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
@@ -83,8 +84,10 @@ function buildCommandInput(
   };
 }
 
-function checkManifest({ action }: Parsed, manifest: string | null): Refusal | null {
-  const takesManifest = Object.values(action.params).some(({ place }) => place === "document");
+function checkManifest({ action, typed }: Parsed, manifest: string | null): Refusal | null {
+  const takesManifest =
+    Object.values(action.params).some(({ place }) => place === "document") ||
+    listsByManifest(action, typed, manifest !== null);
   if (takesManifest === (manifest !== null)) return null;
   return takesManifest
     ? refuse("missing-argument", `${action.name} needs a manifest.`, "Give its text in “manifest”.")

@@ -4,9 +4,11 @@
 import { pluginOfVerb } from "../../core/config/plugins.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
 import { detailOf, isRefusal, type Refusal } from "../../core/refusal.ts";
+import { perTargetParam } from "../../core/verbs/more-targets.ts";
 import type { CommandDeps, FailedCommand } from "../../dispatch/handling.ts";
 import { isQuestion, mayGuess } from "../../dispatch/inexact-text.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
+import { isKindAlone, refuseExtra } from "../parse/positional-args.ts";
 import { findSkippedWords } from "../parse/skipped-words.ts";
 import { findTimes } from "../parse/times.ts";
 import { replyWithoutEmphasis } from "./emphasis.ts";
@@ -22,6 +24,8 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
   const { input, parsed, code } = failed;
   if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
   if (isMeantForPlugin(failed)) return null;
+  const sentence = asSentence(failed);
+  if (sentence !== null) return reread(commandDeps, sentence);
   if (mayHaveVerbatimText(input.text, commandDeps.deps.verbs)) return offerOtherTarget(commandDeps, failed);
   // `set env checkout` asks for the form with the present values, and not to see them.
   if (code === "missing-argument" && !isRefusal(parsed) && parsed.action.present && parsed.typed.target) return null;
@@ -99,6 +103,20 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
     if (reply !== null) return reply;
   }
   return replyWithoutEmphasis({ ...failed, code, verbs: commandDeps.deps.verbs });
+}
+
+/** In `scale shop search 3`, not every word names a workload. So it is read as a line with a word too many. */
+function asSentence(failed: FailedCommand): FailedCommand | null {
+  const { parsed, code } = failed;
+  if (isRefusal(parsed) || code === null || !wordingCodes.test(code)) return null;
+
+  const { others, ...typed } = parsed.typed;
+  const value = typed[perTargetParam(parsed.action) ?? ""];
+  if (others === undefined || value === undefined) return null;
+
+  const isSpelledOut = others.includes("/") || value.includes(",") || isKindAlone(typed.target ?? "");
+  if (isSpelledOut) return null;
+  return { ...failed, code: "too-many-words", parsed: refuseExtra(parsed.action, { typed, place: parsed }, [others]) };
 }
 
 /** Only a plugin knows its names. `rabbitmq/purge events` is not about a workload in the namespace rabbitmq. */

@@ -3,6 +3,7 @@
 import type { CommandInput, Layout } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
+import { listsByManifest } from "../../core/verbs/more-targets.ts";
 import type { Verbs } from "../../dispatch/resolve/parsed.ts";
 import { findLeadingVerb } from "./escape-values.ts";
 import { parse } from "./parse.ts";
@@ -39,7 +40,8 @@ function findDocumentVerb(text: string, verbs: Verbs): AnyAction | undefined {
   const parsed = parse(splitLines(text)[0] ?? "", verbs);
   const action = isRefusal(parsed) ? findLeadingVerb(text, verbs) : parsed.action;
   const hasParam = Object.values(action?.params ?? {}).some(({ place }) => place === "document");
-  return hasParam || action?.attachment !== undefined ? action : undefined;
+  const listsObjects = !isRefusal(parsed) && listsByManifest(parsed.action, parsed.typed, true);
+  return hasParam || listsObjects || action?.attachment !== undefined ? action : undefined;
 }
 
 /** It does not repeat the words, which may hold a secret. */

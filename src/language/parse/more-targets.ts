@@ -1,18 +1,21 @@
 // Resolves `KIND NAME…`, several targets or a selector to the exact objects, so that a request holds only their names.
 
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { examplePart } from "../../core/hint.ts";
 import { textAt } from "../../core/json/json.ts";
-import { exactName, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
+import { exactName, type Kind, type ObjectRef, resourceName } from "../../core/kube/kube.ts";
 import { distinctBy } from "../../core/lists.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, refuseValue } from "../../core/refusal.ts";
+import { checkOneOrEach, perTargetParam } from "../../core/verbs/more-targets.ts";
 import { commandText } from "../../dispatch/resolve/command-text.ts";
-import { type Invoked, readInvocation } from "../../dispatch/resolve/invoke-again.ts";
+import { exactObject, type Invoked, readInvocation } from "../../dispatch/resolve/invoke-again.ts";
 import { isBuiltInKind } from "../../dispatch/resolve/kind-names.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
 import { resolveTarget } from "../../dispatch/resolve/resolve.ts";
 import type { DefaultScope } from "../../dispatch/resolve/target-query.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { probeTest, selectorParams, toSelectors } from "../../kubernetes/selectors/typed.ts";
 import { refuseExtra } from "./positional-args.ts";
 
@@ -27,17 +30,22 @@ type Found = readonly ObjectRef[] | Refusal;
 const selects = ({ typed }: Parsed): boolean => (typed.selector ?? typed.fieldSelector ?? typed.all) !== undefined;
 const maxTargets = ({ action }: Parsed): number => action.params.others?.maxTargets ?? 0;
 
+/** None: any kind. */
+const targetKinds = ({ action }: Parsed): readonly string[] => action.params.target?.target?.kinds ?? [];
+
 export const hasMoreTargets = (parsed: Parsed): boolean =>
   maxTargets(parsed) > 0 &&
-  (parsed.typed.others !== undefined || parsed.typed.allNamespaces !== undefined || selects(parsed));
+  ((parsed.typed.others ?? parsed.typed.allNamespaces ?? parsed.typed.filename) !== undefined || selects(parsed));
 
 export async function invokeOnAll(search: Search): Promise<Invoked | Refusal> {
   const { parsed } = search;
-  const found = await (selects(parsed) ? findSelected(search) : findNamed(search));
+  const found = await findAll(search);
   if (isRefusal(found)) return found;
   if (parsed.typed.allNamespaces !== undefined && !selects(parsed) && found.some(({ kind }) => kind.namespaced))
     return refuse("bad-argument", "-A needs a selector or --all.", "With a name, write -n NAMESPACE.");
   const objects = distinctBy(found, exactName);
+  const unclear = checkValuePerTarget(parsed, { named: found.length, distinct: objects.length });
+  if (unclear !== null) return unclear;
   if (new Set(objects.map(({ cluster }) => cluster)).size > 1)
     return refuse("bad-argument", "These objects are in several clusters.", "Use a command for each cluster.");
   const [target = "", ...others] = objects.map(exactName);
@@ -47,11 +55,45 @@ export async function invokeOnAll(search: Search): Promise<Invoked | Refusal> {
     fieldSelector: _fields,
     all: _all,
     allNamespaces: _everywhere,
+    filename: _filename,
     ...flags
   } = parsed.typed;
   const typed = { ...flags, target, ...(others.length > 0 && { others: others.join(" ") }) };
   const targets = objects.map((object, at) => [at === 0 ? "target" : `others.${at}`, { kind: "object", object }]);
   return readInvocation(parsed.action, typed, Object.fromEntries(targets));
+}
+
+function checkValuePerTarget(
+  parsed: Parsed,
+  { named, distinct }: Record<"named" | "distinct", number>,
+): Refusal | null {
+  const { length } = parsed.typed[perTargetParam(parsed.action) ?? ""]?.split(",") ?? [];
+  if (length < 2) return null;
+  if (selects(parsed) || distinct < named)
+    return refuse(
+      "bad-argument",
+      "A list of numbers needs each workload named once.",
+      "Name them, or give one number.",
+    );
+  return checkOneOrEach(length, named);
+}
+
+function findAll(search: Search): Promise<Found> {
+  if (search.parsed.typed.filename !== undefined) return findListed(search);
+  return selects(search.parsed) ? findSelected(search) : findNamed(search);
+}
+
+/** Dispatch has taken these exact names from a manifest. Some of its objects may not exist. */
+async function findListed({ clusters, parsed }: Search): Promise<Found> {
+  const { target, others = "" } = parsed.typed;
+  if (target === undefined) return refuse("missing-argument", "-f needs a manifest.", "Name the objects.");
+
+  const names = [target, ...(others.match(/\S+/g) ?? [])];
+  if (names.length > maxTargets(parsed)) return refuseTooMany(parsed);
+  const found = await mapConcurrently(names, 8, (name) => exactObject(clusters, name, "optional"));
+  const objects = found.filter((one): one is ObjectRef => !isRefusal(one));
+  // A card looks up the first target, so one that exists comes first.
+  return found.find(isRefusal) ?? objects.toSorted((a, b) => Number(a.uid === "") - Number(b.uid === ""));
 }
 
 async function findNamed(search: Search): Promise<Found> {
@@ -68,7 +110,7 @@ async function findNamed(search: Search): Promise<Found> {
       const all = { ...flags, target, ...(others.length > 0 && { others: others.join(" ") }) };
       return commandText(action, all, { ...parsed, place: parsed });
     };
-    const spec = { kinds: [], scope: "object" } as const;
+    const spec = { kinds: targetKinds(parsed), scope: "object" } as const;
     const found = await resolveTarget(clusters, {
       verb: action.name,
       text,
@@ -85,6 +127,8 @@ async function findNamed(search: Search): Promise<Found> {
   return objects;
 }
 
+const rolloutWords = /^(?:ro|rollouts?)(?:\.argoproj\.io)?$/;
+
 /** As in kubectl, either the first word lists kinds and the others are names, or each word is a whole target. */
 async function spellTargets(search: Search): Promise<readonly string[] | Refusal> {
   const { parsed } = search;
@@ -92,6 +136,9 @@ async function spellTargets(search: Search): Promise<readonly string[] | Refusal
   const first = typed.target ?? "";
   const names = others.match(/\S+/g) ?? [];
   if ([first, ...names].every((word) => word.includes("/"))) return [first, ...names];
+  // A verb for a few kinds needs none before a name.
+  const beginsWithKind = first.split(",").every((word) => isBuiltInKind(word) || rolloutWords.test(word));
+  if (targetKinds(parsed).length > 0 && (first.includes("/") || !beginsWithKind)) return [first, ...names];
   const extra = refuseExtra(parsed.action, { typed, place: parsed }, names);
   if (first.includes("/") || others.includes("/")) return extra;
   const targets: string[] = [];
@@ -120,7 +167,7 @@ async function spellKind({ clusters, parsed, context }: Search, word: string): P
 async function findSelected(search: Search): Promise<Found> {
   const { clusters, parsed, context } = search;
   const { target = "", others, all, selector, fieldSelector } = parsed.typed;
-  const example = examplePart(`${parsed.action.name} pods -l app=checkout -n shop`);
+  const example = examplePart(formatExample(parsed));
   if (!/^[\w.,-]+$/.test(target) || others !== undefined)
     return refuse("bad-argument", "A selector or --all needs a kind, and takes no names.", example);
   if (all !== undefined && (selector ?? fieldSelector) !== undefined)
@@ -137,6 +184,9 @@ async function findSelected(search: Search): Promise<Found> {
   for (const word of new Set(target.split(","))) {
     const kind = await cluster.kindOf(word);
     if (isRefusal(kind)) return kind;
+    const kinds = targetKinds(parsed);
+    if (kinds.length > 0 && !kinds.includes(resourceName({ kind })) && !isRollout({ kind }))
+      return refuse("wrong-kind", `${parsed.action.name} does not work on ${kind.resource}.`, example);
     if (kind.namespaced && namespace === null && !isEverywhere)
       return refuse("bad-argument", `In which namespace are these ${kind.resource}?`, "Add -n NAMESPACE.");
     const listed = await listSelected(search, cluster, { kind, namespace: kind.namespaced ? namespace : null });
@@ -146,6 +196,11 @@ async function findSelected(search: Search): Promise<Found> {
   if (objects.length > 0) return objects;
   const place = `--cluster ${cluster.info.name}${namespace === null ? "" : ` -n ${namespace}`}`;
   return refuse("already-so", `That selects no ${target}.`, `List them: \`/ops get ${target} ${place}\``);
+}
+
+function formatExample({ action }: Parsed): string {
+  const what = perTargetParam(action) === undefined ? "pods" : "deployments 2";
+  return `${action.name} ${what} -l app=checkout -n shop`;
 }
 
 async function listSelected(

@@ -3,7 +3,7 @@
 import { retypePart, usagePart } from "../../core/hint.ts";
 import { isRefusal, type Refusal, refuse, withDetail } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { takesMoreTargets } from "../../core/verbs/more-targets.ts";
+import { perTargetParam, takesMoreTargets } from "../../core/verbs/more-targets.ts";
 import { commandText } from "../../dispatch/resolve/command-text.ts";
 import { isBuiltInKind } from "../../dispatch/resolve/kind-names.ts";
 import { readTarget } from "../../dispatch/resolve/target.ts";
@@ -22,7 +22,9 @@ export function assignPositionalArgs(
 ): Readonly<Record<string, string>> | Refusal {
   const typed: Record<string, string> = Object.assign(Object.create(null), flags);
   const left = targetFirst(action, takeKeywords(action, typed, words));
-  if (takesMoreTargets(action) && listsObjects(left))
+  const several = assignSeveralWithValue(action, typed, left);
+  if (several !== null) return Object.assign(typed, several);
+  if (takesMoreTargets(action) && perTargetParam(action) === undefined && listsObjects(left))
     return Object.assign(typed, { target: left[0], others: left.slice(1).join(" ") });
   const open = Object.entries(action.params).filter(
     ([key, { place }]) => (place === "word" || place === "target" || place === "rest") && !Object.hasOwn(typed, key),
@@ -60,6 +62,34 @@ function listsObjects(words: readonly string[]): boolean {
   if (!isBuiltInKind(first) && /^(?:pod|job|deployment)s?$/.test(names.at(-1) ?? "")) return false;
   const isOneTarget = names.length === 1 && isBuiltInKind(first) && !first.includes(",");
   return !isOneTarget && /^[\w.,-]+$/.test(first) && names.every((name) => /^[\w.:-]+$/.test(name));
+}
+
+/** Words of a sentence about a number. An object with such a name is typed as KIND/NAME. */
+const amountWords =
+  /^(?:up|down|out|back|by|at|with|again|not|only|both|x|\d+x?|replicas?|instances?|workers?|copies|more|fewer|less|zero)$/;
+
+const mayBeName = (word: string): boolean =>
+  /^[a-z\d][a-z\d.,:/-]*$/.test(word) && !english.test(word) && !amountWords.test(word);
+
+export const isKindAlone = (word: string): boolean => isBuiltInKind(word) && !word.includes("/");
+
+/** `NAME NAME… N`, where a name may have its kind, or one kind may stand before all. The number may be a flag. */
+function assignSeveralWithValue(
+  action: AnyAction,
+  typed: Readonly<Record<string, string>>,
+  words: readonly string[],
+): Readonly<Record<string, string>> | null {
+  const key = perTargetParam(action);
+  if (key === undefined) return null;
+
+  const hasValue = /^\d[\d,]*$/.test(words.at(-1) ?? "") && typed[key] === undefined;
+  const [target = "", ...others] = hasValue ? words.slice(0, -1) : words;
+  const areNames = others.every((word) => mayBeName(word) && !isKindAlone(word) && !word.includes(","));
+  const isOneTarget = others.length === 0 || (others.length === 1 && isKindAlone(target) && !target.includes(","));
+  if (isOneTarget || !areNames || !mayBeName(target) || (!hasValue && typed[key] === undefined)) return null;
+
+  const value = hasValue ? { [key]: words.at(-1) ?? "" } : {};
+  return { target, others: others.join(" "), ...value };
 }
 
 /** Returns whether the verb has a list that took the words. */

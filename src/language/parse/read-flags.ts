@@ -147,7 +147,8 @@ function correctSpelling(
 /** A positional parameter can also be given by name: `scale checkout --replicas=5`. */
 function flagSpec(action: AnyAction, match: RegExpExecArray): Spec | null {
   const letter = match[2] === "p" && "patch" in action.params ? "patch" : match[2];
-  const typed = match[1]?.toLowerCase() ?? letter ?? "";
+  const isFile = letter === "f" && "filename" in action.params;
+  const typed = isFile ? "filename" : (match[1]?.toLowerCase() ?? letter ?? "");
   // As in dataos-ctl, where a verb has workspaces.
   const alias = typed === "w" && "workspace" in action.params ? "workspace" : (aliases.get(typed) ?? typed);
   const name = typed === "containers" && typed in action.params ? typed : alias;

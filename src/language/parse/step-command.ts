@@ -6,6 +6,7 @@ import { fillPlaceholders, findPlaceholders } from "../../core/runbooks/fill.ts"
 import { checkNoSecretValues } from "../../core/secrets/secret-values.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import { splitKeyValues } from "../../core/verbs/key-values.ts";
+import { listsByManifest, perTargetParam } from "../../core/verbs/more-targets.ts";
 import { undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
 import type { Automation } from "../../core/verbs/verb-traits.ts";
 import { hasVerbatimText, keyValuesParam } from "../../dispatch/resolve/command-text.ts";
@@ -13,6 +14,7 @@ import { isBuiltInKind } from "../../dispatch/resolve/kind-names.ts";
 import type { Parsed, Verbs } from "../../dispatch/resolve/parsed.ts";
 import { readTarget } from "../../dispatch/resolve/target.ts";
 import { findPairsVerb } from "./escape-values.ts";
+import { hasMoreTargets } from "./more-targets.ts";
 import { parse } from "./parse.ts";
 import { splitVerbatim } from "./verbatim/split.ts";
 
@@ -51,6 +53,10 @@ export function parseStepCommand(text: string, verbs: Verbs, by: Automation = "r
       "Leave out “for”. In a schedule, write “until TIME”.",
       usage,
     ]);
+  if (perTargetParam(parsed.action) !== undefined && hasMoreTargets(parsed))
+    return refuse("too-many-words", "A step changes one workload.", ["Give each a step of its own.", usage]);
+  if (listsByManifest(parsed.action, parsed.typed, false))
+    return refuse("bad-argument", `In a step, “${name}” takes no -f.`, ["Name the objects.", usage]);
   const wrong = checkArgs(parsed);
   return wrong === null ? parsed : refuse(wrong.code, wrong.message, usage);
 }

@@ -2,7 +2,7 @@
 
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { listAt, numberAt, textAt } from "../../../core/json/json.ts";
-import { fullName, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import { exactName, fullName, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { type Live, readLive, refuseGone, requireCluster } from "../../../kubernetes/live/live.ts";
@@ -20,12 +20,28 @@ export async function readObjects(
   return failure ?? (found.length === 0 ? refuseGone(target) : found);
 }
 
+/** The named objects that `readObjects` did not find, as `configmaps/flags`. */
+export function listAbsent(
+  found: readonly Live[],
+  { target, others }: { readonly target: ObjectRef; readonly others: readonly string[] },
+): readonly string[] {
+  const existing = new Set(found.map(({ ref }) => exactName(ref)));
+  const absent = [exactName(target), ...others].filter((name) => !existing.has(name));
+  return absent.map((name) => name.replace(/^[^:]+:(?:[^/]+\/(?=.+\/))?/, ""));
+}
+
 async function readByName(clusters: Clusters, text: string): Promise<Live | Refusal> {
+  const ref = await locateByName(clusters, text);
+  return isRefusal(ref) ? ref : readLive(clusters, ref);
+}
+
+/** `text` is an exact name. The object is not read, so it has no uid. */
+export async function locateByName(clusters: Clusters, text: string): Promise<ObjectRef | Refusal> {
   const [, where = "", namespace = null, word = "", name = ""] = /^([^:]+):(?:(.+)\/)?(.+)\/(.+)$/.exec(text) ?? [];
   const cluster = requireCluster(clusters, where);
   if (isRefusal(cluster)) return cluster;
   const kind = await cluster.kindOf(word);
-  return isRefusal(kind) ? kind : readLive(clusters, { cluster: cluster.info.name, kind, namespace, name, uid: "" });
+  return isRefusal(kind) ? kind : { cluster: cluster.info.name, kind, namespace, name, uid: "" };
 }
 
 /** Force only ends a grace period. It removes no finalizer. */

@@ -30,7 +30,7 @@ const planId = textSchema("As propose_change gave it, such as r-4k7m2qx.", 100);
 export const planInputs = {
   propose_change: z.strictObject({
     command: textSchema("The change, as people type it after /ops: rollback shop/checkout", 4_000),
-    manifest: manifestSchema("For apply: YAML or JSON of one or several objects."),
+    manifest: manifestSchema("For apply and delete -f -: YAML or JSON of one or several objects."),
     reason: textSchema(
       "Why, with the evidence, in a sentence or two. Approvers read it, marked as written by an agent.",
     ),

@@ -1,9 +1,9 @@
-// Translates kubectl's lines for variables, resources, ConfigMaps, autoscalers and volumes.
+// Translates kubectl's lines for replicas, variables, resources, ConfigMaps, autoscalers and volumes.
 
 import { escapeValue } from "../../../core/verbs/value-quoting.ts";
 import { editFlagHints } from "../kubectl-habits.ts";
 import { singleTarget } from "./kubectl-target.ts";
-import { implied, type Line, type Translation } from "./line.ts";
+import { flagValue, implied, type Line, type Translation } from "./line.ts";
 
 const isPair = (word: string): boolean => /=|-$/.test(word);
 
@@ -37,8 +37,20 @@ export const editTranslations: readonly Translation[] = [
   { typed: "set resources", command: singleTarget("set resources"), valueFlags, flags },
   { typed: "set serviceaccount|sa", command: setServiceAccount },
   { typed: "autoscale", command: singleTarget("autoscale"), valueFlags },
+  { typed: "scale", command: scale },
   { typed: "edit", command: (line) => formCommand(singleTarget("")(line)?.trim() ?? "") },
+  {
+    typed: "edit",
+    command: ({ namesTool }) => (namesTool ? "help patch" : null),
+    instead: "For a form, name one object that you may describe, with its kind, as in “edit deployment/search”.",
+  },
 ];
+
+function scale(line: Line): string | null {
+  const replicas = flagValue(line, "replicas");
+  if (replicas === undefined) return null;
+  return `${singleTarget("scale")(line) ?? `scale ${line.words.join(" ")}`} ${replicas}`;
+}
 
 function setServiceAccount(line: Line): string | null {
   const start = singleTarget("patch")({ ...line, words: line.words.slice(0, -1) }) ?? "";

@@ -33,7 +33,7 @@ export const patchTranslations: readonly Translation[] = [
   {
     typed: "delete",
     command: (line) => singleTarget("delete")(line) ?? `delete ${line.words.join(" ")}`,
-    flags: harmless("ignore-not-found"),
+    flags: { ...harmless("ignore-not-found"), f: "--filename {}" },
   },
 ];
 

@@ -56,24 +56,22 @@ export const kubectl: Tool = {
     ...readTranslations,
     ...logTranslations,
     { typed: "rollout status", command: listOfKind },
-    ...["rollout restart|undo|pause|resume", "scale"].map((typed) => ({
-      typed,
+    {
+      typed: "rollout restart|undo|pause|resume",
       command: listOfKind,
       flags: implied("all"),
       note: "Nothing was requested: a command changes one workload. Send the line again with names from this list.",
-    })),
+    },
+    {
+      typed: "scale",
+      command: (line) => (flagValue(line, "all", "l", "selector") === undefined ? listOfKind(line) : null),
+      note: "Nothing was requested. Send the line again with names from this list, or with --all.",
+    },
     { typed: "rollout undo", command: singleTarget("rollback") },
     ...["restart", "status", "history", "pause", "resume"].map((verb) => ({
       typed: `rollout ${verb}`,
       command: singleTarget(verb),
     })),
-    {
-      typed: "scale",
-      command: (line) =>
-        flagValue(line, "replicas") === undefined
-          ? null
-          : (singleTarget("scale")(line)?.concat(` ${flagValue(line, "replicas")}`) ?? null),
-    },
     {
       typed: "set image",
       command: (line) =>
