@@ -36,11 +36,24 @@ export async function handle(
 ): Promise<Reply> {
   const { deps } = commandDeps;
   const run: TypedLine["run"] = (...line) => handleLine(commandDeps, ...line);
-  const reply = firstResult(deps, ({ expand }) => expand?.(deps, { input, parsed, run })) ?? run(input, parsed);
+  const line = { input, parsed, run };
+  const asLine = () => firstResult(deps, ({ expand }) => expand?.(deps, line)) ?? run(input, parsed);
+  const reply = mayHaveHereDocument(input) ? replyToScript(commandDeps, line, asLine) : asLine();
   if (input.origin.preface === undefined) return withAgeIfLate(input, await reply);
 
   const [answer, { withPreface }] = await Promise.all([reply, import("./preface.ts")]);
   return withAgeIfLate(input, withPreface(answer, input.origin.preface, deps.verbs));
+}
+
+/** A cheap check, so that other commands cost nothing. */
+function mayHaveHereDocument({ origin, text, document }: CommandInput): boolean {
+  if (origin.surface === "form" || origin.surface === "agent") return false;
+  return /<<|&lt;&lt;/.test(text === "" ? (document?.text ?? "") : text);
+}
+
+async function replyToScript(commandDeps: CommandDeps, line: TypedLine, asLine: () => Promise<Reply>): Promise<Reply> {
+  const { replyToHereDocument } = await import("./guessing/manifests/here-document.ts");
+  return (await replyToHereDocument(commandDeps, line)) ?? asLine();
 }
 
 async function handleLine(commandDeps: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
@@ -80,7 +93,7 @@ async function replyTo(commandDeps: CommandDeps, typed: CommandInput, asTyped: P
   if (isRefusal(text)) return refusal(text);
   if (text !== input.text) return run({ ...input, text }, parse(text, deps.verbs));
   const piped = mayGuess(input) ? splitPipe(input.text, deps.verbs) : null;
-  const filtered = piped && (await (await import("./pipes/reply.ts")).replyWithPipe(deps, input, piped, run));
+  const filtered = piped && (await (await import("./pipes/reply.ts")).replyWithPipe(commandDeps, input, piped, run));
   return filtered ?? run(input, parsed);
 }
 

@@ -31,7 +31,6 @@ test("a line that nearly is an everyday change gets it as a button, and requests
     ["resize data-cart-0 to 20GB", "expand data-cart-0 20Gi"],
     ["expand the disk of cart to 20Gi", cartClaims],
     ["expand cart 20Gi", cartClaims],
-    ["kubectl edit cm checkout-settings -n shop", "set config cm/checkout-settings -n shop"],
     ["can-i set env checkout LOG_LEVEL=debug for 1h", "can-i set-env on checkout for 1h --sets LOG_LEVEL=debug"],
     ["right-size shop", "rightsize shop"],
     ["how much room is left", "capacity"],

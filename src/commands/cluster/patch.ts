@@ -35,6 +35,10 @@ export const patch = defineChange({
   params: patchParams,
   needs: ["clusters", "manifests"],
   sets: () => null,
+  present: {
+    params: ["patch"],
+    read: async (...given) => (await import("./patches/present.ts")).readPresentObject(...given),
+  },
   observe: observePatch,
   decide: (facts, _args, context) => decidePatch(facts, context),
   complete: async (...given) => (await import("./patches/complete.ts")).completePatch(...given),

@@ -2,6 +2,7 @@
 
 import type { ObjectRef } from "../kube/kube.ts";
 import type { Clusters } from "../ports/clusters.ts";
+import type { Manifests } from "../ports/manifests.ts";
 import type { Refusal } from "../refusal.ts";
 import type { TypedArgs } from "./context.ts";
 
@@ -13,7 +14,7 @@ export interface PresentValues {
 }
 
 export interface Present {
-  readonly values: Readonly<Record<string, PresentText | PresentEntries>>;
+  readonly values: Readonly<Record<string, PresentText | PresentEntries | PresentDocument>>;
   /** Other objects that the values come from. The policy must let the person `describe` them, like the target. */
   readonly readFrom?: readonly ObjectRef[];
   readonly choice?: PresentChoice;
@@ -26,6 +27,13 @@ export interface PresentText {
   readonly text: string;
   /** Keeps only the part of a changed text that differs, or "". */
   readonly changed?: (typed: string) => string;
+}
+
+/** Several lines, without secret values. If they are unchanged or emptied, the command leaves the parameter out. */
+export interface PresentDocument {
+  readonly document: string;
+  /** The arguments that make only the differences. None, if the text means the same. */
+  readonly changes: (typed: string, manifests: Manifests) => Promise<TypedArgs | Refusal>;
 }
 
 /** For a parameter of KEY=VALUE pairs. The form hides secret values by itself. */

@@ -20,6 +20,7 @@ import { translate } from "../parse/tools/translate.ts";
 import { replyForAppWorkload } from "./app-workload.ts";
 import type { Suggestion } from "./candidates/nearest.ts";
 import { rankWithEntries, rankWithNearest } from "./candidates/rank.ts";
+import { replyToEdit } from "./edit-object.ts";
 import { prefersPhrase } from "./is-meant.ts";
 import { type Line, typedPhrase } from "./line.ts";
 import { replyWithManifest } from "./manifests/reply.ts";
@@ -43,6 +44,8 @@ export async function replyToToolLine(commandDeps: CommandDeps, failed: FailedCo
     return replyToGuess({ ...failed, verbs, code: "unknown-flag" }, { commands: [help], isSure: true });
   const form = failed.code === null ? null : await replyWithManifest(commandDeps, failed);
   if (form !== null) return form;
+  const edit = isRefusal(words) || failed.code === null ? null : await replyToEdit(commandDeps, failed, words);
+  if (edit !== null) return edit;
   const translated =
     isRefusal(words) || failed.code === null ? null : translate(words, verbs, commandDeps.deps.clock.now());
   if (translated?.workload !== undefined)

@@ -47,7 +47,7 @@ function warnOfBrokenJson(printed: string, stages: readonly Stage[]): Filtered["
     : [];
 }
 
-async function runStages(
+export async function runStages(
   input: readonly string[],
   stages: readonly Stage[],
   runJq: RunJq,

@@ -58,7 +58,7 @@ async function search(whole: Message, { stages, isAfterKubectl }: Pipe, reader: 
   return { ...second, parts: [small(`Nothing matches in ${tried} layout. These are from ${shown}.`), ...second.parts] };
 }
 
-const isCut = (answer: Message): boolean => answer.isCut === true || answer.parts.some(leadsToMoreRows);
+export const isCut = (answer: Message): boolean => answer.isCut === true || answer.parts.some(leadsToMoreRows);
 
 function leadsToMoreRows(part: Part): boolean {
   if (part.kind === "list") return (part.others ?? 0) > 0;

@@ -1,9 +1,11 @@
 // Replies to a line with a pipe: runs the read before it and filters the answer. Any other verb is refused.
 
+import type { Message, Part } from "../../core/messages/message.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { escapedText } from "../../core/verbs/command-text.ts";
+import { escapedText, sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
 import { refusal } from "../../dispatch/refused.ts";
 import { commandText } from "../../dispatch/resolve/command-text.ts";
@@ -11,14 +13,22 @@ import type { Parsed } from "../../dispatch/resolve/parsed.ts";
 import { refusePipe } from "../../dispatch/resolve/refuse-pipe.ts";
 import { parse } from "../parse/parse.ts";
 import type { Reader } from "./filter-rows.ts";
+import { small, warning } from "./notes.ts";
 import { finishPipe, toLineFilter } from "./searched.ts";
 import { freeTextParam, type PipedLine } from "./split.ts";
 import { readPipe } from "./stages.ts";
+import type { Listing } from "./xargs.ts";
 
 type Run = (input: CommandInput, parsed: Parsed | Refusal) => Promise<Reply>;
 
 /** Returns null if the line is a phrase for a note or a title, to which the pipe then belongs. */
-export async function replyWithPipe(deps: Deps, input: CommandInput, line: PipedLine, run: Run): Promise<Reply | null> {
+export async function replyWithPipe(
+  commandDeps: CommandDeps,
+  input: CommandInput,
+  line: PipedLine,
+  run: Run,
+): Promise<Reply | null> {
+  const { deps } = commandDeps;
   const parsed = parse(line.head, deps.verbs);
   const pipe = readPipe(line.pipe);
   const typedVerb = isRefusal(parsed) || parsed.action.kind === "read" ? undefined : parsed.action;
@@ -27,9 +37,13 @@ export async function replyWithPipe(deps: Deps, input: CommandInput, line: Piped
   const reply = await run({ ...input, text: line.head, isFiltered: true, ...early }, parsed);
   if (reply.kind === "message") {
     const isAfterKubectl = /^[`$\s]*(?:kubectl|kc?|oc)\s/i.test(line.head);
-    const filtered = isRefusal(pipe)
-      ? pipe
-      : await finishPipe(reply.message, { ...pipe, isAfterKubectl }, await findReader(deps, input));
+    if (isRefusal(pipe)) return refusal(pipe);
+    const read = reply.ran === undefined ? parsed : parse(escapedText(reply.ran), deps.verbs);
+    const filtered = await finishWithXargs(
+      commandDeps,
+      { input, answer: reply.message, pipe: { ...pipe, isAfterKubectl } },
+      read,
+    );
     if (isRefusal(filtered)) return refusal(filtered);
     const isAsked = !isRefusal(parsed) && isQuestion(line.head) && parsed.action.name !== "why";
     const ran = reply.ran ?? (isAsked ? commandText(parsed.action, parsed.typed, { place: parsed }) : undefined);
@@ -47,6 +61,31 @@ export async function replyWithPipe(deps: Deps, input: CommandInput, line: Piped
   if (other !== undefined) return refusal(refusePipe(other));
   if (reply.kind === "refusal") return refusal(withPipe(reply.refusal, line.pipe));
   return refusal(reply.form.lacks ?? refusePipe({ name: reply.form.verb, kind: "read" }));
+}
+
+/** The answer shows what `xargs` would get, and then the button for it, or why there is none. */
+async function finishWithXargs(
+  commandDeps: CommandDeps,
+  listing: Omit<Listing, "read">,
+  read: Parsed | Refusal,
+): Promise<Message | Refusal> {
+  const { input, answer, pipe } = listing;
+  const reader = await findReader(commandDeps.deps, input);
+  if (isRefusal(read) || !pipe.leftOut.includes("xargs")) return finishPipe(answer, pipe, reader);
+
+  const offer = await (await import("./xargs.ts")).offerForListed(commandDeps, { ...listing, read });
+  const shown = await finishPipe(answer, offer === null ? pipe : { ...pipe, leftOut: "" }, reader);
+  if (offer === null || isRefusal(shown)) return shown;
+
+  if (isRefusal(offer)) {
+    const why = warning(...sentence(`Nothing was requested. ${offer.message} ${offer.hint}`.trim()));
+    return { ...shown, parts: [why, ...shown.parts] };
+  }
+
+  const { label, command: value } = offer.choice;
+  const note = small(`Nothing was requested yet. The button takes exactly these objects. ${offer.note}`.trim());
+  const button: Part = { kind: "buttons", buttons: [{ action: "run-command", label, value }] };
+  return { ...shown, parts: [...shown.parts, note, button] };
 }
 
 function withPipe(refused: Refusal, pipe: string): Refusal {

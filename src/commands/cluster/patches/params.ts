@@ -27,7 +27,7 @@ export const patchParams = {
   others: moreTargets(1, "its name, after a kind"),
   type: parsedFlag({ usage: "strategic|merge|json", summary: "as in kubectl; strategic if left out" }, readType),
   patch: {
-    ...flag({ usage: "PATCH", summary: "JSON or YAML, in single quotes; also -p" }),
+    ...flag({ usage: "PATCH", summary: "JSON or YAML, in single quotes; also -p", formSummary: "JSON or YAML" }),
     spell: quoteValue,
     // Only the object tells whether a value is a secret.
     hide: () => "PATCH",

@@ -38,6 +38,8 @@ function isAlteredByField(value: string): boolean {
   return hasMixedLineEnds || visibleLines(text) !== text || /\p{Emoji_Presentation}/u.test(text);
 }
 
+export const fitsField = (text: string): boolean => text.length <= maxFieldChars && !isAlteredByField(text);
+
 export const fitsOnLine = (value: string): boolean => value === value.trim() && !value.includes("\n");
 
 export function layOut(entries: readonly PresentEntry[]): Layout {

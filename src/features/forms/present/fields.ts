@@ -31,10 +31,16 @@ function fillFields(fields: readonly FormField[], shown: Shown): readonly FormFi
     if (value === undefined) return [field];
     const versioned = { ...field, version: shown.token };
     if ("text" in value) return [{ ...versioned, initial: field.initial || value.text }];
+    if ("document" in value) return field.initial === "" ? [documentField(versioned, value.document)] : null;
     const typed = readKeyValues(field.initial);
     return isRefusal(typed) ? null : entryFields(versioned, value, typed);
   });
   return filled.includes(null) ? null : filled.flatMap((parts) => parts ?? []);
+}
+
+function documentField(field: FormField, initial: string): FormField {
+  const hint = "Only what you change is requested. *** stands for a hidden value, which stays as it is.";
+  return { ...field, label: "YAML", hint, initial, isMultiline: true };
 }
 
 /** What was typed comes first, in place of the present line of its key. */

@@ -8,13 +8,15 @@ import type { FormValues } from "../../../core/ports/surface.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
-import type { Present, PresentEntry, PresentText } from "../../../core/verbs/present-values.ts";
+import type { Present, PresentDocument, PresentEntry, PresentText } from "../../../core/verbs/present-values.ts";
 import { mayRead } from "../../../dispatch/api/reads.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
-import { type Layout, layOut } from "./entries.ts";
+import { fitsField, type Layout, layOut } from "./entries.ts";
+
+type ShownValue = PresentText | PresentDocument | Layout;
 
 export interface Shown extends Pick<Present, "choice" | "note"> {
-  readonly values: ReadonlyMap<string, PresentText | Layout>;
+  readonly values: ReadonlyMap<string, ShownValue>;
   /** `WHOSE.WHAT`: a digest of whose values these are, and one of the values. Hidden ones are in neither. */
   readonly token: string;
 }
@@ -41,15 +43,18 @@ export async function readShown(commandDeps: CommandDeps, reading: Reading): Pro
   commandDeps.reads.note(person, describe.name, channelId, isAllowed ? "ok" : "refused");
   if (!isAllowed || cluster === null) return null;
   const { values: all, readFrom: _, ...others } = present;
-  const values = new Map(
-    Object.entries(all).map(([param, value]) => [
-      param,
-      "text" in value ? value : layOut(value.entries.map((entry) => withoutSecret(cluster, entry))),
-    ]),
-  );
+  const fitting = Object.entries(all).filter(([, value]) => !("document" in value) || fitsField(value.document));
+  const values = new Map(fitting.map(([param, value]) => [param, toShown(cluster, value)]));
+  const note = values.size < Object.keys(all).length && { note: unfitNote };
   const whose = digestOf([fullName(object), present.choice?.value ?? ""]);
   const what = digestOf([...values].map(([param, value]) => [param, shownTexts(value)]));
-  return { ...others, values, token: `${whose.slice(-12)}.${what.slice(-24)}` };
+  return { ...others, ...note, values, token: `${whose.slice(-12)}.${what.slice(-24)}` };
+}
+
+const unfitNote = "Its YAML is too long for the form, or has special characters. Type a patch of the fields to change.";
+
+function toShown(cluster: Cluster, value: Present["values"][string]): ShownValue {
+  return "entries" in value ? layOut(value.entries.map((entry) => withoutSecret(cluster, entry))) : value;
 }
 
 function withoutSecret(cluster: Cluster, entry: PresentEntry): PresentEntry {
@@ -58,7 +63,9 @@ function withoutSecret(cluster: Cluster, entry: PresentEntry): PresentEntry {
   return isHidden ? { key, value: null, source: "hidden" } : entry;
 }
 
-const shownTexts = (value: PresentText | Layout): readonly string[] =>
-  "text" in value ? [value.text] : [...value.lines, ...value.long].flatMap((entry) => [entry.key, entry.value]);
+function shownTexts(value: ShownValue): readonly string[] {
+  if ("document" in value) return [value.document];
+  return "text" in value ? [value.text] : [...value.lines, ...value.long].flatMap((entry) => [entry.key, entry.value]);
+}
 
 export const isSameSubject = (token: string, other: string): boolean => token.split(".")[0] === other.split(".")[0];

@@ -43,7 +43,12 @@ export async function keepChangedValues(
     const typed = given[param] ?? "";
     if ("text" in present)
       values[param] = typed === "" || typed === present.text ? "" : (present.changed?.(typed) ?? typed);
-    else {
+    else if ("document" in present) {
+      const edited = submitted[param] ?? "";
+      const changes = edited.trim() === "" ? {} : await present.changes(edited, commandDeps.deps.manifests);
+      if (isRefusal(changes)) return changes;
+      Object.assign(values, { [param]: "" }, changes);
+    } else {
       const changes = findChanges(present, param, submitted);
       if (isRefusal(changes)) return changes;
       values[param] = formatKeyValues(changes);

@@ -41,11 +41,13 @@ export function readShellLine(slackText: string, now: number): Unwrapped | Refus
   const line = unwrap(withoutComments(typed));
   // A script for a pod keeps its comments and lines.
   if (line === null || (hasDashes(line.text) && new RegExp(`${hereDocument}|\\s--\\s+\``).test(typed))) return null;
-  const text = withTime(
-    replaceUnquoted(line.text, hereDocument, () => " &lt; EOF"),
-    now,
-  );
-  const read = checkNoBlanks(text) ?? pickCommand({ ...line, text });
+  const leftOut = [...line.leftOut];
+  const withoutDocument = replaceUnquoted(line.text, hereDocument, (found) => {
+    leftOut.push(/\S+(?: \S+)?/.exec(found)?.[0] ?? "");
+    return "";
+  });
+  const text = withTime(withoutDocument, now);
+  const read = checkNoBlanks(text) ?? pickCommand({ text, leftOut });
   if ("kind" in read) return read;
   // Code format tells the parser that Slack has changed nothing in the text.
   const isCode = typed !== slackText.trim() && hasDashes(read.text);
