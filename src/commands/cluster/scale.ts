@@ -21,6 +21,8 @@ const maxScaled = 20;
 const count = { usage: "N", summary: "the number of replicas", min: 0, max: 10_000 };
 const readCount = wholeNumber(count);
 
+export const replicaCount = parsedWord(count, readCount);
+
 function readCounts(text: string): readonly number[] | Refusal {
   const counts = text.split(",").map(readCount);
   if (counts.every((one) => typeof one === "number")) return counts;

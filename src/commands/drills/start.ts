@@ -13,6 +13,7 @@ import { parsedFlag, parsedWord, target, withKeyword } from "../../core/verbs/pa
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
+import { draftScale, readScalable } from "../cluster/scaling/one.ts";
 import { scalable } from "../cluster/workloads/workloads.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 
@@ -69,11 +70,7 @@ export const startDrill = defineChange({
         "A drill can't start in the channel of a real incident.",
         "Type it in another channel.",
       );
-    const workload = await scale.observe(
-      { clusters },
-      { target: args.target, replicas: args.fault.replicas, for: undefined, undoIfWorse: false, via: undefined },
-      commandContext,
-    );
+    const workload = await readScalable(clusters, args.target);
     if (isRefusal(workload)) return workload;
     return (await drills.checkAllowed(args.target, commandContext.requestId)) ?? { workload, config: drills.config() };
   },
@@ -104,11 +101,7 @@ export const startDrill = defineChange({
         `${name} is scaled to ${before}, so ${fault.name} would remove no pod.`,
         chooseAnotherHint,
       );
-    const scaled = scale.decide(
-      workload,
-      { target: object, replicas, for: undefined, undoIfWorse: false, via: undefined },
-      commandContext,
-    );
+    const scaled = draftScale(workload, replicas, commandContext);
     if (isRefusal(scaled)) return scaled;
     if (scaled.risks.some(({ kind }) => kind === "data-loss"))
       return refuse(

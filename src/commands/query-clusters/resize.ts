@@ -14,7 +14,8 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { withKeyword } from "../../core/verbs/params.ts";
 import { isRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 import { patchScales } from "../cluster/rights/access.ts";
-import { scale } from "../cluster/scale.ts";
+import { replicaCount, scale } from "../cluster/scale.ts";
+import { draftScale, readScalable } from "../cluster/scaling/one.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { workloadCost } from "./workers/cost.ts";
 import { isEngineWorkload, type LoadOrReason, queriesText, readEngineLoad } from "./workers/engine.ts";
@@ -31,10 +32,10 @@ export const resize = defineChange({
   edits: replicasPath,
   summary: "Set the number of workers, and show what they cost",
   examples: ["resize query-cluster to 6 because the queue is long", "resize data/etl to 4"],
-  params: { target: scale.params.target, replicas: withKeyword("to", scale.params.replicas), via: scale.params.via },
+  params: { target: scale.params.target, replicas: withKeyword("to", replicaCount), via: scale.params.via },
   needs: ["clusters", "systems", "policy", "prices"],
   async observe({ clusters, systems, policy, prices }, args, commandContext) {
-    const workload = await scale.observe({ clusters }, { ...args, for: undefined, undoIfWorse: false }, commandContext);
+    const workload = await readScalable(clusters, args.target);
     if (isRefusal(workload)) return workload;
     // A Rollout's pod template may be in a Deployment.
     const rollout = isRollout(args.target) ? await readRollout(clusters, args.target) : null;
@@ -51,7 +52,7 @@ export const resize = defineChange({
   decide({ workload, template, isEngine, load, prices }, args, commandContext) {
     const scaled =
       redirectToRollout(workload.live, "resize", `to ${args.replicas}`) ??
-      scale.decide(workload, { ...args, for: undefined, undoIfWorse: false }, commandContext);
+      draftScale(workload, args.replicas, commandContext);
     if (isRefusal(scaled)) return scaled;
     const { ref } = workload.live;
     const liveReplicas = numberAt(workload.scale, 0, "spec", "replicas");

@@ -51,7 +51,7 @@ export async function offerForListed(
   const result = await runStages(answer.printed.text.split("\n"), pipe.stages, deps.runJq);
   if (isRefusal(result)) return result;
 
-  const names = result.lines.join(" ").match(/\S+/g) ?? [];
+  const names: readonly string[] = result.lines.join(" ").match(/\S+/g) ?? [];
   const max = xargs.action.params.others?.maxTargets ?? 1;
   if (names.length === 0) return noButton("The listing names no object.");
   if (!names.every((name) => /^\w[\w.:/-]*$/.test(name)) || names.includes("NAME"))
