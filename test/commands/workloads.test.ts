@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { pause } from "../../src/commands/cluster/pause.ts";
 import { restart } from "../../src/commands/cluster/restart.ts";
 import { resume } from "../../src/commands/cluster/resume.ts";
-import { scale } from "../../src/commands/cluster/scale.ts";
+import { draftScale } from "../../src/commands/cluster/scaling/one.ts";
 import { setImage } from "../../src/commands/cluster/set-image.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { WorkloadWithRollouts } from "../../src/kubernetes/live/with-rollouts.ts";
@@ -58,7 +58,7 @@ test("pause and resume are each other's undo, and refuse what is already so", ()
 
 const scaleOf = (replicas: number): JsonObject => ({ kind: "Scale", spec: replicas === 0 ? {} : { replicas } });
 const scaled = (from: number, to: number, one: WorkloadWithRollouts = live()) =>
-  scale.decide({ live: one, scale: scaleOf(from) }, { target, replicas: to }, commandContext);
+  draftScale({ live: one, scale: scaleOf(from) }, to, commandContext);
 
 test("scaling patches the scale subresource and can be taken back", () => {
   const draft = drafted(scaled(3, 1));
