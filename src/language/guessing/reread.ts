@@ -24,6 +24,7 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
   const { input, parsed, code } = failed;
   if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
   if (isMeantForPlugin(failed)) return null;
+  if (hasNumberForEach(parsed) && code === "bad-argument") return null;
   const sentence = asSentence(failed);
   if (sentence !== null) return reread(commandDeps, sentence);
   if (mayHaveVerbatimText(input.text, commandDeps.deps.verbs)) return offerOtherTarget(commandDeps, failed);
@@ -104,6 +105,11 @@ export async function reread(commandDeps: CommandDeps, failed: FailedCommand): P
   }
   return replyWithoutEmphasis({ ...failed, code, verbs: commandDeps.deps.verbs });
 }
+
+const hasNumberForEach = (parsed: Parsed | Refusal): boolean =>
+  !isRefusal(parsed) &&
+  parsed.typed.others !== undefined &&
+  /,/.test(parsed.typed[perTargetParam(parsed.action) ?? ""] ?? "");
 
 /** In `scale shop search 3`, not every word names a workload. So it is read as a line with a word too many. */
 function asSentence(failed: FailedCommand): FailedCommand | null {
