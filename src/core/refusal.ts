@@ -58,9 +58,13 @@ export type RefusalCause =
   | "not-key-value"
   /** Its message says that the person who asks is not signed in. */
   | "not-signed-in"
+  /** A person's agents have as many waiting proposals as they may. */
+  | "open-proposals"
   /** The system's credential is one of the bot's own secrets. */
   | "own-secret"
   | "redirect"
+  /** The change is not made yet, but somebody else's request for it is open. */
+  | "requested-by-other"
   | "slow-listing"
   /** Something answers at the address, but not as the system does. */
   | "wrong-api";

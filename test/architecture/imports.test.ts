@@ -146,6 +146,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
     "src/cli/operator.ts",
     "src/cli/rbac/reaper.ts",
     "src/cli/init",
+    "src/cli/ops",
     "src/cli/plugin/build.ts",
     "src/integrations/yaml",
     "src/integrations/github-actions/inputs.ts",
@@ -156,6 +157,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   "@modelcontextprotocol/": ["src/features/agents/mcp", "src/cli/mcp.ts", "src/cli/agent", "demo", "bench", "test"],
   zod: [
     "src/features/agents/mcp",
+    "src/features/agents/terminal",
     "src/cli/agent",
     "src/integrations/system/zod.ts",
     "src/integrations/system/answer-schema.ts",

@@ -144,7 +144,7 @@ export function breakGlassNotSetUp(): Refusal {
 
 export function noBreakGlassForAgents(): Refusal {
   return forbidden(
-    "Break-glass can't start what an agent proposed.",
+    "Break-glass can't start what an agent proposed, or what came from a terminal.",
     "Type the command yourself, and use break-glass on your own request.",
   );
 }

@@ -1,4 +1,5 @@
 // Checks whether a request is a person's own: they requested it, get its access, or wrote what it applies.
+import { mayBeTerminal } from "../../core/records/agent-names.ts";
 import type { HumanId } from "../../core/ids.ts";
 import { isHuman } from "../../core/person.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -10,7 +11,9 @@ export function ownRequestReason(
   alsoKnownAs: readonly HumanId[] = [],
 ): string | null {
   const isSameHuman = (who: { readonly human: HumanId }): boolean => isHuman({ human, alsoKnownAs }, who.human);
-  if (isSameHuman(request.requester)) return request.requester.agent ? "your agent proposed it" : "you requested it";
+  const { agent } = request.requester;
+  if (isSameHuman(request.requester) && mayBeTerminal(agent)) return "your terminal or your agent proposed it";
+  if (isSameHuman(request.requester)) return agent ? "your agent proposed it" : "you requested it";
   if (request.beneficiary !== undefined && isSameHuman(request.beneficiary)) return "you get the access";
   if (request.beneficiary?.sharedWith?.some(isSameHuman)) return "your cluster user gets the access";
   if (!request.authors.some(isSameHuman)) return null;

@@ -13,7 +13,7 @@ function formatReads({ details }: AuditRecord, names: Names) {
   const verbs = new Map<string, Set<string>>();
   for (const read of listAt(details, "reads")) {
     const userId = textAt(read, "userId");
-    const verb = textAt(read, "verb") + (textAt(read, "agent") === "" ? "" : " by an agent");
+    const verb = textAt(read, "verb") + (textAt(read, "agent") === "" ? "" : " from a terminal or an agent");
     verbs.set(userId, (verbs.get(userId) ?? new Set()).add(verb));
   }
   return joinWithAnd([...verbs].map(([userId, userVerbs]) => say`${names.of(userId)} (${[...userVerbs].join(", ")})`));

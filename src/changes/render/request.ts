@@ -13,7 +13,7 @@ import {
 } from "../../core/messages/message.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Credential } from "../../core/records/access.ts";
-import { formatAgentSuffix } from "../../core/records/agent-names.ts";
+import { clientLabel, formatAgentSuffix, mayBeTerminal } from "../../core/records/agent-names.ts";
 import { isHttpCall } from "../../core/records/http-call.ts";
 import { readOldEndFacts } from "../../core/records/old-sentences.ts";
 import { findRunbookChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
@@ -197,8 +197,8 @@ export function requestFields(request: Request): Piece {
     kind: "fields",
     fields: [
       { label: "Requested by", value: [...requesterText(request.requester), ...answerAgeText(request)] },
-      { label: agent === undefined ? "Reason" : "Reason, written by the agent", value: reasonText },
-      ...(agent === undefined ? [] : [{ label: "The agent's client", value: [code(visible(agent.client))] }]),
+      { label: agent === undefined || mayBeTerminal(agent) ? "Reason" : "Reason, written by the agent", value: reasonText },
+      ...(agent === undefined ? [] : [{ label: clientLabel(agent), value: [code(visible(agent.client))] }]),
       ...(request.beneficiary === undefined ? [] : [{ label: "For", value: [person(request.beneficiary.userId)] }]),
       ...ticketField(request),
       ...(request.authors.length === 0

@@ -22,13 +22,16 @@ export interface AgentCall {
   readonly bearer: Bearer;
   /** The client's self-reported name, or null if it gives none. */
   readonly ownName: string | null;
+  /** It uses the methods of `countersign ops`. Any program with the token can. */
+  readonly isTerminal?: true;
 }
 
 export interface Proposal {
   /** As people type it after `/ops`, in plain text: `rollback shop/checkout`. */
   readonly command: string;
   readonly manifest: string | null;
-  readonly reason: string;
+  /** null leaves it to the policy whether one is needed. */
+  readonly reason: string | null;
   /** The idempotency key: the same key gives the same plan. Without one, only a change that still waits is found again. */
   readonly key: string | null;
 }
@@ -53,6 +56,10 @@ export interface PlanView {
   readonly nextPlan: RequestId | null;
   /** It was found by its key after its manifest was erased, so the new proposal may have held another manifest. */
   readonly isUncompared?: true;
+  /** Changes with its state, its version and each vote. */
+  readonly progress?: string;
+  /** It is a command in a pod or SQL, whose output the verb `output` reads. */
+  readonly hasOutput?: boolean;
   readonly title: string;
   /** The plan's status: what it waits for, how it ended, or what was read back. */
   readonly says: string;
@@ -78,6 +85,8 @@ export interface PlanView {
 export interface Wait {
   readonly ms: number;
   readonly signal: AbortSignal;
+  /** The wait also ends when the plan's `progress` is no longer this. */
+  readonly seen?: string;
 }
 
 /** Each call counts against the limits, needs its scope, and refuses a person whose Slack account is not linked. */

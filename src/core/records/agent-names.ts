@@ -5,10 +5,18 @@ import type { Agent } from "./agent.ts";
 /** The built-in rule that asks for an approval where the policy's rules ask for none. No rule's name can have a colon. */
 export const agentsRule = "built-in:agents";
 
+/** The title of a client that `countersign ops` and agents share. No client can give itself a name with spaces. */
+export const terminalTitle = "a terminal or an agent";
+
+export const mayBeTerminal = (agent: Agent | undefined): boolean => agent?.title === terminalTitle;
+
 /** Returns the suffix for a person's name, such as "'s agent (Claude Code)", or "" if they acted themselves. */
 export function formatAgentSuffix({ agent }: { readonly agent?: Agent }): string {
-  return agent === undefined ? "" : `'s agent (${agent.title})`;
+  if (agent === undefined) return "";
+  return mayBeTerminal(agent) ? ` (from ${terminalTitle})` : `'s agent (${agent.title})`;
 }
+
+export const clientLabel = (agent: Agent): string => (mayBeTerminal(agent) ? "Client" : "The agent's client");
 
 interface NamedRequester {
   readonly name: string;

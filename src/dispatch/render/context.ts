@@ -1,5 +1,6 @@
 // Renders who asks and why, and what was looked up about the target, for a request's card and its vote form.
 
+import { mayBeTerminal } from "../../core/records/agent-names.ts";
 import { requesterText, sentence, ticketSpan } from "../../changes/render/request.ts";
 import { answerAgeText } from "../../changes/render/votes.ts";
 import { bold, type Piece, person, type Text, time } from "../../core/messages/message.ts";
@@ -58,6 +59,7 @@ function whoText(request: Request): Text {
   if (request.undoes !== undefined) return ["In the name of ", ...requesterText(requester), ...answerAgeText(request)];
   // The person behind an agent did not type the request, and must learn of it.
   const who = requester.agent === undefined ? [requesterInNews(request)] : requesterText(requester);
+  const isByAgent = requester.agent !== undefined && !mayBeTerminal(requester.agent);
   const times = request.proposed?.count ?? 1;
   const others = authors.filter(({ userId }) => userId !== requester.userId);
   const isExplained = incident !== undefined || context?.finding !== undefined;
@@ -77,7 +79,7 @@ function whoText(request: Request): Text {
     ),
     ...(version > 1 ? [` · version ${version}, since the plan changed`] : []),
     ...(times > 1 ? [` · proposed ${times} times`] : []),
-    reason === null ? noReason : `${requester.agent ? ". The agent wrote" : ""}: “${shortReason(reason)}”`,
+    reason === null ? noReason : `${isByAgent ? ". The agent wrote" : ""}: “${shortReason(reason)}”`,
     ...answerAgeText(request),
   ];
 }

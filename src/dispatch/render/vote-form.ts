@@ -1,5 +1,6 @@
 // Renders the body of the vote form from the stored request: the harms, who, why and what, then the details.
 
+import { clientLabel } from "../../core/records/agent-names.ts";
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import { formatApprovalDemands } from "../../approvals/quorum/format-demands.ts";
 import { undoText } from "../../changes/render/request.ts";
@@ -28,7 +29,8 @@ export function formBody(request: Request, choice: "approve" | "deny", facts: Fo
   const risks = sortRisks(plan, facts.isMatched);
   const { common, folded } = risks;
   const kinds = new Set(folded.map(({ kind }) => kind));
-  const client = requester.agent === undefined ? [] : ["The agent's client: ", code(visible(requester.agent.client))];
+  const { agent } = requester;
+  const client = agent === undefined ? [] : [`${clientLabel(agent)}: `, code(visible(agent.client))];
   const content = formPlan(plan, risks, [
     ...whyParts(request, facts),
     ...(client.length === 0 ? [] : [{ kind: "small", text: client } as const]),

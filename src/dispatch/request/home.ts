@@ -1,5 +1,6 @@
 // Renders App Home: what is broken, what waits for the person, and their targets, requests and access.
 
+import { mayBeTerminal, terminalTitle } from "../../core/records/agent-names.ts";
 import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { grantParts } from "../../changes/render/grant.ts";
@@ -198,7 +199,8 @@ function unreadableText(request: Request): Text {
 
 function line(request: Request): Part {
   const { agent } = request.requester;
-  const byAgent = agent === undefined ? "" : `, proposed by an agent (${agent.title})`;
+  const source = mayBeTerminal(agent) ? `from ${terminalTitle}` : `proposed by an agent (${agent?.title})`;
+  const byAgent = agent === undefined ? "" : `, ${source}`;
   return {
     kind: "text",
     icon: stateIcon(request),

@@ -9,7 +9,7 @@ import {
   proposalsKey,
 } from "../../core/records/agent.ts";
 import type { Request } from "../../core/records/request.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCause } from "../../core/refusal.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
 import { buildCard } from "./messages.ts";
@@ -110,12 +110,14 @@ async function checkProposalLimits(requests: RequestReads, next: Request, limits
   const { userId, name } = next.requester;
   const object = proposalsKey(userId);
   const open = await requests.list({ object, states: waitingStates, limit: limits.openProposals });
-  if (open.length >= limits.openProposals)
-    return refuse(
+  if (open.length >= limits.openProposals) {
+    const refusal = refuse(
       "over-limit",
       `The agents of ${name} have reached their limit of waiting proposals (${limits.openProposals}): ${open.map(({ id }) => id).join(", ")}.`,
       "Wait for one with get_plan, or withdraw one with withdraw_plan.",
     );
+    return withCause("open-proposals", refusal);
+  }
   const last = await requests.list({ object, limit: limits.proposalsPerHour });
   const freeAt = (last[limits.proposalsPerHour - 1]?.createdAt ?? 0) + hourMs;
   if (freeAt <= next.createdAt) return null;

@@ -7,7 +7,7 @@ import type { Reply } from "../../core/ports/surface.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withCause } from "../../core/refusal.ts";
 import { findMissingApprovals } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import type { CommandDeps, ResolvedCommand } from "../handling.ts";
@@ -82,9 +82,10 @@ function isRequester({ account, agent }: Person, { requester }: Request): boolea
 
 /** An agent can follow and withdraw only its own plans, so it gets no plan here. */
 function duplicateProposalRefusal({ id, requester }: Request): Refusal {
-  return refuse(
+  const refusal = refuse(
     "already-so",
     `${formatRequester(requester)} already asked for this: ${id}.`,
     "Don't propose it again. Tell your user, who can follow it in Slack.",
   );
+  return withCause("requested-by-other", refusal);
 }

@@ -4,7 +4,8 @@ import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import type { Person } from "../../core/person.ts";
 import type { AgentCall } from "../../core/ports/agents.ts";
 import type { FindAccount } from "../../core/ports/resource-server.ts";
-import { type AgentsConfig, agentsOff, identifyAgent } from "../../core/records/agent.ts";
+import { type Agent, type AgentsConfig, agentsOff, identifyAgent } from "../../core/records/agent.ts";
+import { terminalTitle } from "../../core/records/agent-names.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type PersonRate, personRate } from "../../dispatch/api/commands.ts";
 import type { Deps } from "../../dispatch/deps.ts";
@@ -14,17 +15,14 @@ export type Admit = (call: AgentCall, ...scopes: readonly AgentScope[]) => Promi
 
 export function makeAdmit(deps: Deps, accountOf: FindAccount): Admit {
   const checkRate = createRateCheck();
-  return async ({ bearer, ownName }, ...scopes) => {
+  return async (call, ...scopes) => {
+    const { bearer } = call;
     const { agents } = deps.inForce();
     if (agents === null) return agentsOff();
     const limited = await checkRate(agents.limits, `${bearer.subject.issuer}#${bearer.subject.subject}`, bearer.client);
     if (limited !== null) return limited;
-    if (!scopes.some((scope) => bearer.scopes.includes(scope)))
-      return refuse(
-        "lacks-scope",
-        `The agent's token lacks the scope “${scopes[0]}”.`,
-        "Connect the agent again, and let it have that scope.",
-      );
+    const lacking = checkScope(call, ...scopes);
+    if (lacking !== null) return lacking;
     const userId = accountOf(bearer.subject);
     if (userId === null)
       return refuse(
@@ -33,8 +31,24 @@ export function makeAdmit(deps: Deps, accountOf: FindAccount): Admit {
         "They must type `/ops login` in Slack once. Then try again.",
       );
     const person = await deps.people.person(userId);
-    return isRefusal(person) ? person : { ...person, agent: identifyAgent(agents, bearer.client, ownName) };
+    return isRefusal(person) ? person : { ...person, agent: nameAgent(agents, call) };
   };
+}
+
+export function checkScope({ bearer }: AgentCall, ...scopes: readonly AgentScope[]): Refusal | null {
+  if (scopes.some((scope) => bearer.scopes.includes(scope))) return null;
+  return refuse(
+    "lacks-scope",
+    `The agent's token lacks the scope “${scopes[0]}”.`,
+    "Connect the agent again, and let it have that scope.",
+  );
+}
+
+/** Any local program can read the token of `countersign login`, so the bot can't tell a person's terminal from an agent. */
+function nameAgent(agents: AgentsConfig, { bearer: { client }, ownName, isTerminal }: AgentCall): Agent {
+  const isListed = agents.clients.some(({ id }) => id === client);
+  const isShared = client === agents.oauth.loginClientId || (isTerminal === true && !isListed);
+  return isShared ? { client, title: terminalTitle } : identifyAgent(agents, client, ownName);
 }
 
 /**

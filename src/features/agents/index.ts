@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { mcpPath } from "../../core/config/agent-oauth.ts";
 import type { Feature } from "../../dispatch/feature.ts";
+import { makeAgentAccess } from "./access.ts";
 import { bodyLimit } from "./mcp/body.ts";
 import { mcpEndpoint } from "./mcp/endpoint.ts";
 import { makeAgentService } from "./service.ts";
@@ -11,6 +12,7 @@ export const agentsFeature: Feature = {
   serve({ handling, version, inForce, resourceServer, accountOf }) {
     const { config, clock, log, verbs } = handling.deps;
     const { routes, authenticate, lacksScope } = resourceServer;
+    const access = makeAgentAccess(handling, accountOf);
     // The SDK is loaded with the first call that has a valid token.
     const endpoint = mcpEndpoint({
       version,
@@ -19,7 +21,8 @@ export const agentsFeature: Feature = {
       authenticate,
       lacksScope,
       verbs,
-      agentService: makeAgentService(handling, accountOf),
+      agentService: makeAgentService(handling, access),
+      answerTerminal: async (...call) => (await import("./terminal/methods.ts")).answerTerminal(handling, access, ...call),
       newId: () => randomBytes(8).toString("hex"),
       maxBodyBytes: bodyLimit(config.limits.manifestBytes),
       baseUrl: () => {

@@ -4,6 +4,9 @@ import { checkReason } from "../../approvals/policy/reason.ts";
 import { diffAttachment, formatState, plannedStartText } from "../../changes/render/request.ts";
 import { backoffMs } from "../../core/async/backoff.ts";
 import { parseRequestId } from "../../core/ids.ts";
+import { digestOf } from "../../core/json/digest.ts";
+import { execVerb } from "../../core/policy/pod-commands.ts";
+import { sqlVerb } from "../../core/records/sql.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { PlanView, Wait } from "../../core/ports/agents.ts";
@@ -34,7 +37,8 @@ export async function getAgentPlan(
     const found = await findOwnPlan(commandDeps, person, id);
     if (isRefusal(found)) return found;
     const left = until - clock.now();
-    if (wait === undefined || wait.signal.aborted || left <= 0 || hasEnded(found.request))
+    const hasNews = wait?.seen !== undefined && wait.seen !== progressOf(found.request);
+    if (wait === undefined || wait.signal.aborted || left <= 0 || hasEnded(found.request) || hasNews)
       return buildPlanView(commandDeps, person, found);
     await clock.wait(Math.min(backoffMs(attempt, { firstMs: 100, maxMs: 1_000 }), left), wait.signal);
   }
@@ -109,6 +113,8 @@ async function buildPlanView({ deps }: CommandDeps, person: Person, { request, a
     expiresAt,
     endedAt,
     digest: plan.digest,
+    progress: progressOf(request),
+    hasOutput: [execVerb, sqlVerb].includes(request.invocation.verb),
     title: plan.title,
     isOver: hasEnded(request),
     ...(request.alreadyDone && { isAlreadyDone: true }),
@@ -132,6 +138,11 @@ async function buildPlanView({ deps }: CommandDeps, person: Person, { request, a
 }
 
 const hasEnded = (request: Request): boolean => isOver(request) && !awaitsFollowUp(request);
+
+function progressOf(request: Request): string {
+  const votes = activeVotes(request).map(({ voter, choice }) => `${voter.userId}:${choice}`);
+  return digestOf([request.state, request.version, votes]);
+}
 
 function verificationReach({ plan }: Request): PlanView["reach"] {
   if (plan.followUp !== null) return "first-part";

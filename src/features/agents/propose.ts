@@ -18,9 +18,16 @@ import { runAgentCommand } from "./run-command.ts";
 /** Each attempt may cost dry runs and a line in the audit channel. */
 export const attemptsPerMinute = 20;
 
+interface Proposer {
+  readonly person: Person;
+  readonly attempts: PersonRate;
+  /** Adds the cluster and the namespace that the command leaves out. */
+  readonly withPlace?: (parsed: Parsed) => Parsed;
+}
+
 export async function propose(
   commandDeps: CommandDeps,
-  { person, attempts }: { readonly person: Person; readonly attempts: PersonRate },
+  { person, attempts, withPlace = (parsed) => parsed }: Proposer,
   proposal: Proposal,
 ): Promise<{ readonly id: RequestId; readonly isUncompared: boolean } | Refusal> {
   const proposing = toOptions(commandDeps, person, proposal);
@@ -30,11 +37,11 @@ export async function propose(
     return isRefusal(earlier)
       ? earlier
       : { id: earlier.id, isUncompared: isErased(earlier) && proposing.manifest !== null };
-  const reason = proposal.reason.trim();
+  const reason = proposal.reason?.trim() ?? null;
   if (reason === "") return refuse("missing-argument", "The reason is empty.", "Tell the approvers why, in “reason”.");
   const refused = checkReason({ kind: "optional" }, reason, "ask for") ?? (await attempts.take(person.account.userId));
   if (refused !== null) return refused;
-  const taken = (parsed: Parsed) => asProposal(parsed, reason);
+  const taken = (parsed: Parsed) => asProposal(withPlace(parsed), reason);
   const answer = await runAgentCommand(commandDeps, person, { ...proposal, proposal: proposing, taken });
   if (isRefusal(answer)) return answer;
   if (answer.request === undefined) throw new Error("a proposal was answered without its request");
@@ -53,15 +60,15 @@ function toOptions({ deps }: CommandDeps, person: Person, proposal: Proposal): P
 }
 
 /** A key belongs to one agent. The same text from another person or client is a different key. */
-function proposalKey({ human, agent }: Person, { key, command }: Proposal): ProposalKey | null {
+function proposalKey(person: Person, { key, command }: Proposal): ProposalKey | null {
   if (key === null) return null;
-  return {
-    name: `agent-key:${digestOf([human, agent?.client ?? "", key])}`,
-    said: digestOf(command.trim()),
-  };
+  return { name: keyName(person, key), said: digestOf(command.trim()) };
 }
 
-function asProposal(parsed: Parsed, reason: string): Parsed | Refusal {
+export const keyName = ({ human, agent }: Person, key: string): string =>
+  `agent-key:${digestOf([human, agent?.client ?? "", key])}`;
+
+function asProposal(parsed: Parsed, reason: string | null): Parsed | Refusal {
   const { name, kind } = parsed.action;
   if (kind === "read")
     return refuse("not-for-agents", `${name} only reads, so there is nothing to propose.`, "Use a tool that reads.");
@@ -77,6 +84,7 @@ function asProposal(parsed: Parsed, reason: string): Parsed | Refusal {
       "A proposal asks people for their votes, so it can't have --dry-run.",
       "Leave it out: every proposal shows its dry run, and nothing changes without approval.",
     );
+  if (reason === null) return { ...parsed, share: false };
   const suffix = parsed.reason === null || reason.includes(parsed.reason) ? "" : ` (${parsed.reason})`;
   return { ...parsed, reason: reason + suffix, share: false };
 }

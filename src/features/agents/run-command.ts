@@ -16,10 +16,10 @@ import { parse } from "../../language/parse/parse.ts";
 import { respell } from "../../language/parse/respell.ts";
 import { toVerbEntry } from "../../language/parse/usage.ts";
 
-export interface AgentCommand extends Pick<CommandInput, "proposal"> {
+export interface AgentCommand extends Pick<CommandInput, "proposal" | "isFiltered"> {
   readonly command: string;
   readonly manifest: string | null;
-  readonly reason?: string;
+  readonly reason?: string | null;
   /** Returns the command as this tool runs it, or a refusal. */
   readonly taken: (parsed: Parsed) => Parsed | Refusal;
 }
@@ -65,15 +65,15 @@ export async function runAgentCommand(
 }
 
 /** An agent gives its reason beside the command. */
-const withReason = (parsed: Parsed, { reason = "" }: AgentCommand): Parsed => ({
+const withReason = (parsed: Parsed, { reason }: AgentCommand): Parsed => ({
   ...parsed,
-  reason: `${parsed.reason ?? ""} ${reason}`,
+  reason: `${parsed.reason ?? ""} ${reason ?? ""}`,
 });
 
 function buildCommandInput(
   { deps }: CommandDeps,
   { account }: Person,
-  { command, manifest, proposal }: AgentCommand,
+  { command, manifest, proposal, isFiltered }: AgentCommand,
 ): CommandInput {
   const deliveryKey = `agent:${Buffer.from(deps.random(16)).toString("base64url")}`;
   return {
@@ -81,6 +81,7 @@ function buildCommandInput(
     text: escapedText(command),
     document: manifest === null ? null : { text: manifest, authorUserIds: [] },
     ...(proposal === undefined ? {} : { proposal }),
+    ...(isFiltered && { isFiltered }),
   };
 }
 

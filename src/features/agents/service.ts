@@ -3,31 +3,25 @@
 import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import type { Person } from "../../core/person.ts";
 import type { AgentCall, AgentService } from "../../core/ports/agents.ts";
-import type { FindAccount } from "../../core/ports/resource-server.ts";
 import { agentReads } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse, withHint } from "../../core/refusal.ts";
 import type { Parsed } from "../../dispatch/api/arguments.ts";
-import { guard, personRate } from "../../dispatch/api/commands.ts";
 import { checkAgentsNotHalted } from "../../dispatch/api/policy.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { makeAdmit } from "./admit.ts";
+import type { AgentAccess } from "./access.ts";
 import { getAgentPlan, withdraw } from "./plans.ts";
-import { attemptsPerMinute, propose } from "./propose.ts";
+import { propose } from "./propose.ts";
 import { runAgentCommand } from "./run-command.ts";
 
-export function makeAgentService(commandDeps: CommandDeps, accountOf: FindAccount): AgentService {
-  const { deps } = commandDeps;
-  const admit = makeAdmit(deps, accountOf);
-  const attempts = personRate("proposals", attemptsPerMinute, "all agents of one person");
-  const asPerson = <T>(call: AgentCall, scopes: readonly AgentScope[], work: (person: Person) => Promise<T>) =>
-    guard(deps, async () => {
-      const person = await admit(call, ...scopes);
-      const answer = isRefusal(person) ? person : await work(person);
-      return isRefusal(answer) ? withAgentHint(answer) : answer;
-    });
+export function makeAgentService(commandDeps: CommandDeps, access: AgentAccess): AgentService {
+  const { attempts } = access;
+  const asPerson = async <T>(call: AgentCall, scopes: readonly AgentScope[], work: (person: Person) => Promise<T>) => {
+    const answer = await access.asPerson(call, scopes, work);
+    return isRefusal(answer) ? withAgentHint(answer) : answer;
+  };
   // A halted agent can still read the outcome of its plans, and withdraw them.
   const unlessHalted = <T>(call: AgentCall, scope: AgentScope, work: (person: Person) => Promise<T>) =>
-    asPerson(call, [scope], async (person) => (await checkAgentsNotHalted(deps.store)) ?? work(person));
+    asPerson(call, [scope], async (person) => (await checkAgentsNotHalted(commandDeps.deps.store)) ?? work(person));
   return {
     admit: (call, scope) => unlessHalted(call, scope, async () => null),
     read: (call, command, manifest) =>
@@ -49,7 +43,7 @@ export function makeAgentService(commandDeps: CommandDeps, accountOf: FindAccoun
   };
 }
 
-function asRead(parsed: Parsed): Parsed | Refusal {
+export function asRead(parsed: Parsed): Parsed | Refusal {
   const { name, kind, usableBy } = parsed.action;
   if (kind === "read" && usableBy.includes("agents")) return { ...parsed, share: false };
   return refuse("not-for-agents", `Agents can't read with ${name}.`, `They read with ${agentReads.join(", ")}.`);

@@ -5,7 +5,8 @@ import { pipeline } from "node:stream/promises";
 import type { AgentScope } from "../../../core/config/agent-oauth.ts";
 import { type BodyBudget, bodyBudget, type RequestBody } from "../../../core/http/request-body.ts";
 import type { HttpHandler, WebRequest, WebResponse } from "../../../core/http/route.ts";
-import type { Bearer } from "../../../core/ports/agents.ts";
+import { type Json, textAt } from "../../../core/json/json.ts";
+import type { AgentCall, Bearer } from "../../../core/ports/agents.ts";
 import { readBody } from "./body.ts";
 import { checkHostAndOrigin, rejection, selfReportedName, sessionHeaders } from "./gate.ts";
 import type { Protocol, ProtocolSettings } from "./protocol.ts";
@@ -17,6 +18,8 @@ export interface EndpointSettings extends ProtocolSettings {
   readonly maxBodyBytes: number;
   readonly authenticate: (headers: WebRequest["headers"], query: URLSearchParams) => Promise<Bearer | WebResponse>;
   readonly lacksScope: (scope: AgentScope) => WebResponse;
+  /** Answers the methods of `countersign ops`, and checks their scopes. */
+  readonly answerTerminal?: (message: Json, call: AgentCall, signal: AbortSignal) => Promise<WebResponse>;
 }
 
 export interface Endpoint {
@@ -76,8 +79,8 @@ async function serve(endpoint: EndpointState, request: IncomingMessage, response
   };
   const sent = endpoint.readBody(request);
   try {
-    const refused = await answerRequest(endpoint, { request, response, sent, hungUp: hungUp.signal });
-    if (refused !== null) send(refused);
+    const unsent = await answerRequest(endpoint, { request, response, sent, hungUp: hungUp.signal });
+    if (unsent !== null) send(unsent);
   } catch (error) {
     if (hungUp.signal.aborted || request.socket.destroyed) return;
     endpoint.log.error("an MCP request failed", { error: error instanceof Error ? error : undefined });
@@ -96,7 +99,7 @@ interface Exchange {
   readonly hungUp: AbortSignal;
 }
 
-/** Returns an error response to send, or null if it has already answered. */
+/** Returns a response to send, or null if it has already answered. */
 async function answerRequest(
   endpoint: EndpointState,
   { request, response, sent, hungUp }: Exchange,
@@ -118,6 +121,9 @@ async function answerRequest(
   endpoint.open.set(response, person);
   const body = await readBody(sent, endpoint.maxBodyBytes);
   if ("status" in body) return body;
+  const signal = AbortSignal.any([hungUp, endpoint.stopping]);
+  if (endpoint.answerTerminal !== undefined && textAt(body.json, "method").startsWith("countersign/"))
+    return endpoint.answerTerminal(body.json, { bearer, ownName: null, isTerminal: true }, signal);
   const needed = (Array.isArray(body.json) ? body.json : [body.json]).map(requiredScope);
   const missing = needed.find((scope) => scope !== null && !bearer.scopes.includes(scope)) ?? null;
   if (missing !== null) return endpoint.lacksScope(missing);
@@ -126,7 +132,7 @@ async function answerRequest(
     request: new Request(placeholderUrl, { method: "POST", headers: forSdk, signal: hungUp }),
     body: body.json,
     call: { bearer, ownName: selfReportedName(headers, body.json) },
-    signal: AbortSignal.any([hungUp, endpoint.stopping]),
+    signal,
   });
   const session = answer.ok ? sessionHeaders(body.json, endpoint.newId) : {};
   response.writeHead(answer.status, { ...Object.fromEntries(answer.headers), ...session, "cache-control": "no-store" });

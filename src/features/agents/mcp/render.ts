@@ -89,7 +89,7 @@ function excerptLines({ text, focus }: Extract<Piece, { kind: "code" }>): readon
 }
 
 /** Other buttons concern votes and cards, which are only for people. */
-const isCommand = ({ action }: Button): boolean => ["run-command", "undo", "ask-anyway", "next-page"].includes(action);
+export const isCommand = ({ action }: Button): boolean => ["run-command", "undo", "ask-anyway", "next-page"].includes(action);
 
 /** Icons become words, because often only the icon shows that something is wrong. */
 const iconLabels: Readonly<Record<Icon, string>> = {
@@ -106,12 +106,12 @@ const iconLabels: Readonly<Record<Icon, string>> = {
   low: "[low] ",
 };
 
-const iconWord = (icon: Icon | undefined): string => (icon === undefined ? "" : iconLabels[icon]);
+export const iconWord = (icon: Icon | undefined): string => (icon === undefined ? "" : iconLabels[icon]);
 
 const spans = 12;
 
 /** Renders a plot as numbers for a model, which reads them better than pictures. */
-function plotText(picture: Picture): string {
+export function plotText(picture: Picture): string {
   const { title, fromMs, untilMs, unit, series, moments, bounds } = picture;
   return [
     `${title}, from ${plainTime(fromMs)} to ${plainTime(untilMs)}. The highest value in each of ${spans} equal spans:`,

@@ -1,0 +1,71 @@
+// Words a refusal for a person at a terminal. The usual hints for agents name MCP's tools.
+
+import type { RefusedAnswer } from "../../../core/ports/terminal.ts";
+import { detailOf, type Refusal, refuse } from "../../../core/refusal.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
+import type { Parsed } from "../../../dispatch/api/arguments.ts";
+import { wholeText } from "../../../language/parse/next-command.ts";
+import { forTerminal, isForTerminal, type Spelling, spellCommand } from "./commands.ts";
+import { withoutEntities } from "./words.ts";
+
+/** The agents' own checks follow, and refuse the same. */
+export function checkUsable(parsed: Parsed, manifest: string | null): Refusal | null {
+  const { action } = parsed;
+  if (!isForTerminal(action))
+    return refuse(
+      "not-for-agents",
+      `${action.name} does not work from a terminal, since any program there could send it.`,
+      `Type it in Slack: \`/ops ${wholeText(parsed)}\``,
+    );
+  if (parsed.dryRun)
+    return refuse(
+      "not-for-agents",
+      "A dry run needs Slack.",
+      "Here each request shows its plan, and waits for an approval. To compare a manifest: countersign ops diff -f FILE",
+    );
+
+  const takesManifest = Object.values(action.params).some(({ place }) => place === "document");
+  if (takesManifest === (manifest !== null)) return null;
+  if (takesManifest) return refuse("missing-argument", `${action.name} needs a manifest.`, "Add -f FILE, or -f - for the standard input.");
+  return refuse("bad-argument", `${action.name} takes no file.`, "Leave -f out.");
+}
+
+export function refusedAnswer(deps: Spelling, refusal: Refusal): RefusedAnswer {
+  const { code, cause, choices = [] } = refusal;
+  const hint = forTerminal(deps, redact(terminalHint(refusal) ?? refusal.hint));
+  const offers = choices
+    .map(({ command }) => spellCommand(deps, redact(withoutEntities(command))))
+    .filter((offer) => !hint.includes(offer));
+  const excerpt = redact(detailOf(refusal, "excerpt")?.text ?? "");
+
+  return {
+    kind: "refused",
+    code,
+    message: [forTerminal(deps, redact(refusal.message)), excerpt].filter(Boolean).join("\n"),
+    hint: [hint, ...offers.map((offer) => `  ${offer}`)].filter(Boolean).join("\n"),
+    isTemporary: code === "busy" && refusal.isRetryable === true,
+    isUnchanged: code === "already-so" && cause !== "requested-by-other",
+  };
+}
+
+function terminalHint({ code, cause, hint }: Refusal): string | null {
+  if (cause === "requested-by-other") return "Nothing more was requested. Follow that request in Slack.";
+  if (cause === "open-proposals") return "Wait for one, or withdraw it: countersign ops cancel ID";
+
+  switch (code) {
+    case "reason-required":
+      return `${hint}\nIn a loop or with xargs, use --reason TEXT.`;
+    case "lacks-scope":
+      return "Sign in again, without --scope read: countersign login URL";
+    case "not-linked":
+      return "Type `/ops login` in Slack once. Then try again.";
+    case "execution-started":
+      return "Wait for its end. Then request the undo, if one is needed.";
+    case "no-such-request":
+      return "A terminal sees only the requests that came with its own sign-in. For others: `/ops request ID`";
+    case "contains-credential":
+      return "It has reached neither Slack nor the audit log. Keep it in a Secret: countersign ops kubectl create secret generic NAME --from-file=KEY=FILE";
+    default:
+      return null;
+  }
+}

@@ -1,0 +1,87 @@
+// Renders a read's answer as text for a terminal, redacted as for Slack.
+
+import { mapMessage } from "../../../core/messages/map-message.ts";
+import type { Icon, Message, Part, Piece, Text } from "../../../core/messages/message.ts";
+import { allButtons } from "../../../core/messages/pieces.ts";
+import { plainText } from "../../../core/messages/plain-text.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
+import { visible } from "../../../core/text/visible.ts";
+import { alignColumns } from "../../../kubernetes/print/columns.ts";
+import { iconWord, isCommand, plotText } from "../mcp/render.ts";
+import { forTerminal, type Spelling, spellCommand } from "./commands.ts";
+import { withoutEntities } from "./words.ts";
+
+interface Rendered {
+  readonly text: string;
+  readonly notes: readonly string[];
+}
+
+/** Of `get`, only kubectl's text is the answer, so that `$(…)` takes no sentence for a name. */
+export function renderAnswer(deps: Spelling, answer: Message, isGet: boolean): Rendered {
+  const { summary, parts, attachments } = mapMessage(answer, redact);
+  const pieces = parts.flatMap(toPieces);
+  const lines = (some: readonly Piece[]) => some.flatMap((piece) => pieceLines(deps, piece));
+
+  const remarks: readonly Piece["kind"][] = isGet ? ["small", "buttons", "menu", "text"] : ["small", "buttons", "menu"];
+  const notes = lines(pieces.filter(({ kind }) => remarks.includes(kind)));
+  if (isGet && answer.printed !== undefined) return { text: redact(answer.printed.text), notes };
+
+  const files = attachments.map(({ text, picture }) => (picture === undefined ? text : plotText(picture)));
+  const body = parts.length === 0 ? [summary] : lines(pieces.filter(({ kind }) => !remarks.includes(kind)));
+  return { text: [...body, ...files].join("\n"), notes };
+}
+
+function toPieces(part: Part): readonly Piece[] {
+  if (part.kind !== "list") return [part];
+  const { rows, others = 0, toSee } = part;
+  const more: Piece = { kind: "small", text: [`${others} more. ${toSee}`] };
+  return others > 0 ? [...rows.flat(), more] : rows.flat();
+}
+
+function pieceLines(deps: Spelling, piece: Piece): readonly string[] {
+  const line = (text: Text, icon?: Icon): string => iconWord(icon) + sentenceText(deps, text);
+  // Every request shows its dry run, and the flag would be refused.
+  const offer = (label: string, command: string): string =>
+    `${label}: ${spellCommand(deps, withoutEntities(command).replace(/ --dry-run$/, ""))}`;
+
+  switch (piece.kind) {
+    case "heading":
+      return [line([piece.text], piece.icon)];
+    case "text":
+      return [line(piece.text, piece.icon)];
+    case "small":
+      return [line(piece.text)];
+    case "fields":
+      return piece.fields.map(({ label, value }) => `${label}: ${line(value)}`);
+    case "code":
+      return [piece.text];
+    case "quote":
+      return [`${piece.by}: “${piece.text}”`];
+    case "table":
+      return alignColumns(
+        [piece.columns, ...piece.rows].map((row) => (piece.programOrder?.map((at) => row[at] ?? "") ?? row).map(visible)),
+      );
+    case "details":
+      return piece.parts.length === 0 ? [] : [`${piece.title}:`, ...piece.parts.flatMap((part) => pieceLines(deps, part))];
+    case "steps":
+      return [piece.title, ...piece.steps.map(({ label, status, detail = [] }) => `[${status}] ${label} ${line(detail)}`)];
+    case "progress":
+      return [`${piece.label} (${piece.done} of ${piece.total})`];
+    case "buttons":
+      return allButtons(piece)
+        .filter(isCommand)
+        .map(({ label, value }) => offer(label, value));
+    case "menu":
+      return piece.choices.map(({ label, command }) => offer(label, command));
+    case "line":
+      return [""];
+    default:
+      return piece satisfies never;
+  }
+}
+
+function sentenceText(deps: Spelling, text: Text): string {
+  const isOwnCommand = (span: Text[number]) => typeof span !== "string" && span.kind === "code" && span.text.startsWith("/ops ");
+  const marked = text.map((span) => (isOwnCommand(span) ? `\`${plainText([span])}\`` : span));
+  return forTerminal(deps, plainText(marked));
+}
