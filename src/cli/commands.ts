@@ -173,7 +173,7 @@ export const cliCommands: readonly CliCommand[] = [
   {
     name: "login",
     usage: "countersign login URL [--device] [--scope read] [--client-id ID]",
-    summary: "sign in at a bot, so that your agent can use countersign mcp",
+    summary: "sign in at a bot, for countersign ops and your agent",
     help: "Prints an address to open in a browser. --device shows a code for another device instead, for SSH sessions. --scope read\ngives an agent that cannot propose. The bot names the client id unless --client-id does. The tokens are kept under\n~/.config/countersign (XDG_CONFIG_HOME), for you alone. It needs no configuration file. See docs/integrations/agents.md#sign-in-for-agents.",
     load: async () => (await import("./login.ts")).login,
   },
@@ -183,6 +183,15 @@ export const cliCommands: readonly CliCommand[] = [
     summary: "revoke and delete the tokens of countersign login",
     help: "URL is needed only if you are signed in at several bots. The tokens are deleted even when the provider does not answer; it\nthen exits with 1. The link of your Slack account stays: /ops logout ends that.",
     load: async () => (await import("./logout.ts")).logout,
+  },
+  {
+    name: "ops",
+    usage:
+      "countersign ops [--json] [--no-wait] [--bot URL] COMMAND… [because REASON | --reason TEXT] [-- ARGUMENT…]\ncountersign ops wait|request|cancel ID\ncountersign ops help [VERB]",
+    summary: "send a command or a line of kubectl to the bot, and wait for its approvals",
+    help: "COMMAND is what you type after /ops, or a line of kubectl, helm, argocd or flux. It needs countersign login, and no\nconfiguration file. A change prints its plan and each vote, and waits for its end. Ctrl-C withdraws it unless it has started.\n  countersign ops rollback checkout because it crashes\n  countersign ops kubectl apply -f deploy/ --reason 'release 42'\n  countersign ops kubectl edit deployment/checkout -n shop\n-f takes files, folders (-R) and - for the standard input. -k is rendered by your kubectl. edit opens $KUBE_EDITOR, $VISUAL\nor $EDITOR. --json prints one document at the end. --bot is needed only if you are signed in at several bots.\nExits with 0 for done or an answered read, 1 refused, 2 usage, 3 denied, 4 expired, 5 failed, 6 unknown, 7 cancelled,\n8 still waiting (--no-wait), 9 nothing to change. See docs/use/terminal.md.",
+    isGate: true,
+    load: async () => (await import("./ops.ts")).ops,
   },
   {
     name: "mcp",

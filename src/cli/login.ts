@@ -1,4 +1,4 @@
-// `countersign login`: gets a token for `countersign mcp` from the identity provider. Needs no bot configuration.
+// `countersign login`: gets a token for `countersign ops` and `mcp` from the identity provider. Needs no bot configuration.
 
 import { type AgentScope, agentScopes, resourceUrl } from "../core/config/agent-oauth.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
@@ -58,6 +58,7 @@ export const login: CliRun = withPlainErrors(async (argv, env) => {
   say(`You are signed in at ${origin}. Your agent may ${granted.join(" and ")}.`);
   if (tokens.refreshToken === null) say("The provider gave no refresh token: sign in again when this token expires.");
   say(`The token is in ${loginFile(folder, origin)}\nLet your agent start: countersign mcp ${origin}`);
+  say("Or send a command yourself: countersign ops status");
   return 0;
 });
 

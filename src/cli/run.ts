@@ -28,7 +28,7 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
   // Among more arguments, `--help` may be a value, as in `--title "$TITLE"`.
   const mayAskForHelp = command.isGate !== true || rest.length <= 2;
   // In `plan exec cart -- df -h`, the flag is the command's.
-  const own = word === "plan" && rest.includes("--") ? rest.slice(0, rest.indexOf("--")) : rest;
+  const own = (word === "plan" || word === "ops") && rest.includes("--") ? rest.slice(0, rest.indexOf("--")) : rest;
   if (mayAskForHelp && (own.includes("--help") || own.includes("-h"))) {
     process.stdout.write(`${command.usage}\n\n${command.help}\n`);
     return 0;

@@ -48,6 +48,7 @@ export async function callBot(
     const check = `curl ${new URL(resourceMetadataPath, url).href}`;
     throw new ActionableError(
       `The bot at ${new URL(url).origin} did not answer (${why}). To check the way to it, type: ${check}`,
+      { cause },
     );
   }
 }

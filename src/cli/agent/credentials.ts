@@ -1,4 +1,4 @@
-// Supplies the token of `countersign mcp`, from the environment or a sign-in, and the one bot it may be sent to.
+// Supplies the token of `countersign mcp` and `ops`, from the environment or a sign-in, and the one bot it may be sent to.
 import { openNativeClient } from "../../integrations/oidc/native-client.ts";
 import { ProviderFailure } from "../../integrations/oidc/native-errors.ts";
 import { UsageError } from "../args.ts";
@@ -28,14 +28,14 @@ export interface Credentials {
   after(refused: Credential): Promise<Credential | null>;
 }
 
-/** Throws `UsageError`. */
-export function loadCredentials(argument: string | undefined, env: NodeJS.ProcessEnv): Credentials {
+/** Throws `UsageError`. `usage` is what stands before a bot's address in the command. */
+export function loadCredentials(argument: string | undefined, env: NodeJS.ProcessEnv, usage = "mcp"): Credentials {
   const [givenOrigin, envOrigin] = [argument, env.COUNTERSIGN_URL].map((address) =>
     address ? parseOrigin(address) : null,
   );
   const token = env.COUNTERSIGN_TOKEN?.trim() ?? "";
   const origin = givenOrigin ?? envOrigin ?? null;
-  if (token === "") return loginCredentials(loginsFolder(env), origin);
+  if (token === "") return loginCredentials(loginsFolder(env), origin, usage);
   if (origin === null)
     throw new UsageError("COUNTERSIGN_TOKEN is set, but not the bot that it is for. Set COUNTERSIGN_URL.");
   if (envOrigin && envOrigin !== origin)
@@ -51,7 +51,7 @@ export function loadCredentials(argument: string | undefined, env: NodeJS.Proces
 }
 
 /** The file is read for each call, so a sign-in or sign-out counts at once; the bot stays the same for the whole process. */
-function loginCredentials(folder: string, givenOrigin: string | null): Credentials {
+function loginCredentials(folder: string, givenOrigin: string | null, usage: string): Credentials {
   let origin = givenOrigin;
   let renewing: Promise<Login> | null = null;
   const renew = (old: Login): Promise<Login> => {
@@ -62,7 +62,7 @@ function loginCredentials(folder: string, givenOrigin: string | null): Credentia
   };
   return {
     async current() {
-      origin ??= await findOnlyOrigin(folder, "mcp");
+      origin ??= await findOnlyOrigin(folder, usage);
       const login = await requireLogin(folder, origin);
       const isDue = login.refreshToken !== null && login.refreshAt !== null && Date.now() >= login.refreshAt;
       // If the refresh fails, the old token may still work. If the bot refuses it, `after` reports the cause.

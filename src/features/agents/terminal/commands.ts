@@ -3,7 +3,7 @@
 import { isRefusal } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
-import { formatShellWords, scanShellLine } from "../../../core/verbs/shell-words.ts";
+import { formatShellWord, scanShellLine } from "../../../core/verbs/shell-words.ts";
 import { fromEscaped } from "../../../core/verbs/value-quoting.ts";
 import type { Verbs } from "../../../dispatch/api/arguments.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -23,7 +23,9 @@ export const forTerminal = (deps: Spelling, sentence: string): string =>
 export function spellCommand({ verbs, config }: Spelling, command: string): string {
   const words = worksInTerminal(command, verbs) ? toWords(escapedText(command), verbs) : null;
   if (words === null) return `\`/${config.slack.command} ${command}\``;
-  return `\`${formatShellWords(["countersign", "ops", ...words])}\``;
+
+  const quoted = words.map((word) => (word === "because" ? word : formatShellWord(word, 1)));
+  return `\`countersign ops ${quoted.join(" ")}\``;
 }
 
 function worksInTerminal(command: string, verbs: Verbs): boolean {

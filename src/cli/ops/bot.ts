@@ -1,0 +1,107 @@
+// Calls the bot for `countersign ops`, and tries again after a rate limit, a restart or a lost answer.
+
+import { at, isJsonObject, type Json, type JsonObject, numberAt } from "../../core/json/json.ts";
+import type { TerminalAnswer, TerminalMethods } from "../../core/ports/terminal.ts";
+import { ActionableError, type BotResponse, parseJsonBody } from "../agent/bot-client.ts";
+import type { Credential, Credentials } from "../agent/credentials.ts";
+import { postMcpMessage } from "../agent/exchange.ts";
+import { errorFromResponse } from "../agent/http-errors.ts";
+import type { Terminal } from "./terminal.ts";
+
+export interface NoAnswer {
+  readonly kind: "no-answer";
+  readonly message: string;
+  readonly isTemporary: boolean;
+  /** The bot may have acted on the call. */
+  readonly isLost: boolean;
+}
+
+export interface Patience {
+  /** The sum of the pauses between tries. */
+  readonly ms: number;
+  /** No further try begins after it. */
+  readonly stop: AbortSignal;
+  /** Hangs up. */
+  readonly abort: AbortSignal;
+  /** The bot has not answered yet, so its address may be wrong. */
+  readonly isFirstCall?: true;
+}
+
+/** `wasLost`: the bot may have acted on a try whose answer never came. */
+export type Call = <Method extends keyof TerminalMethods>(
+  method: Method,
+  params: TerminalMethods[Method],
+  patience: Patience,
+) => Promise<{ readonly answer: TerminalAnswer | NoAnswer; readonly wasLost: boolean }>;
+
+const pauseMs = { refused: 5_000, "no-answer": 2_000 };
+
+export function connect(credentials: Credentials, wait: Terminal["wait"], say: (text: string) => void): Call {
+  return async (method, params, { ms, stop, abort, isFirstCall }) => {
+    const message = { jsonrpc: "2.0", id: 1, method, params: JSON.parse(JSON.stringify(params)) };
+    let wasLost = false;
+    let said: string | null = null;
+
+    for (let waitedMs = 0; ; ) {
+      const answer = await callOnce(credentials, message, abort);
+      wasLost ||= answer.kind === "no-answer" && answer.isLost;
+      if (!("isTemporary" in answer)) return { answer, wasLost };
+
+      const isOutOfReach = isFirstCall && waitedMs === 0 && answer.kind === "no-answer" && answer.isUnreached;
+      if (!answer.isTemporary || isOutOfReach || waitedMs >= ms || stop.aborted) return { answer, wasLost };
+
+      if (said !== answer.kind) say(`${answer.message}\nWaiting, and trying again.`);
+      said = answer.kind;
+      await wait(pauseMs[answer.kind], stop);
+      waitedMs += pauseMs[answer.kind];
+      if (stop.aborted) return { answer, wasLost };
+    }
+  };
+}
+
+type Failure = NoAnswer & { readonly isUnreached?: boolean };
+
+/** These come before anything is sent. After any other error, the call may have arrived. */
+const notConnected = /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$|CERT|^UNABLE_TO_VERIFY/;
+
+async function callOnce(credentials: Credentials, message: JsonObject, signal: AbortSignal): Promise<TerminalAnswer | Failure> {
+  let isSending = false;
+  const post = async (credential: Credential): Promise<BotResponse> => {
+    isSending = true;
+    const response = await postMcpMessage(credential, { message, handshake: {}, signal, heard: () => undefined });
+    isSending = false;
+    return response;
+  };
+
+  try {
+    const credential = await credentials.current();
+    const response = await post(credential);
+    const renewed = response.status === 401 ? await credentials.after(credential) : null;
+    return renewed === null ? readResponse(response, credential) : readResponse(await post(renewed), renewed);
+  } catch (error) {
+    if (!(error instanceof ActionableError)) throw error;
+    const isUnreached = notConnected.test((error.cause as NodeJS.ErrnoException | undefined)?.code ?? "");
+    const isLost = isSending && !isUnreached;
+    return { kind: "no-answer", message: error.message, isTemporary: isSending, isLost, isUnreached };
+  }
+}
+
+function readResponse(response: BotResponse, credential: Credential): TerminalAnswer | Failure {
+  const { status, text } = response;
+  const body = parseJsonBody(text);
+  const result = at(body, "result");
+  if (status === 200 && isAnswer(result)) return result;
+
+  // The MCP server of an earlier release knows none of these methods, and answers in its own way.
+  const isOlder = (status === 200 && text === "") || numberAt(body, 0, "error", "code") === -32_601;
+  const message = isOlder
+    ? `The bot at ${credential.origin} is too old for countersign ops. Ask its admin to upgrade it.`
+    : errorFromResponse(response, credential).message;
+  // A proxy may answer in the bot's place, also after it has passed the call on.
+  const isLost = !isOlder && (status >= 500 || status === 200);
+  return { kind: "no-answer", message, isTemporary: isLost || status === 429, isLost };
+}
+
+function isAnswer(value: Json | undefined): value is JsonObject & TerminalAnswer {
+  return isJsonObject(value) && ["plan", "refused", "text", "object"].includes(String(value.kind));
+}

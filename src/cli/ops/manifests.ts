@@ -1,0 +1,125 @@
+// Turns a line with `-f`, `-k` or `--patch-file` into the bot's command and the text of its files.
+
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { readDocuments, targetOf } from "./documents.ts";
+import { listManifests, maxBytes, readSource, refuseTooLarge, renderKustomization, type Source } from "./files.ts";
+import type { WithFiles } from "./prepare.ts";
+import type { Terminal } from "./terminal.ts";
+import { flagsNamed, isOn, lastValue, otherFlags, type ToolLine } from "./tool-line.ts";
+
+const fileFlags = ["f", "filename", "k", "kustomize", "R", "recursive"];
+
+/** The bot always applies on the server, and always waits. */
+const impliedFlags = ["server-side", "wait"];
+
+export const createNote = "This is applied: kubectl would refuse an object that exists, and the bot changes it.";
+
+export async function withManifests(line: ToolLine, terminal: Terminal, contextNamespace: string | null): Promise<WithFiles | Refusal> {
+  const [verb = "", ...others] = line.words;
+  if (verb === "replace")
+    return refuse("no-such-verb", "The bot replaces no object. It applies one, which keeps the fields that others set.", "If you mean that, write apply in place of replace.");
+  if (line.tail.length > 0 || (others.length > 0 && (line.tool !== null || verb === "delete")))
+    return refuse("too-many-words", `With files, ${verb} takes no names.`, "Write -f before each file, or name their folder.");
+
+  const sources = await readSources(line, terminal);
+  if (isRefusal(sources)) return sources;
+
+  // The bot also takes the documents of outside systems, and explains a single file's mistakes itself.
+  const namespace = lastValue(line, "n", "namespace");
+  const isStrict = verb === "delete" || sources.length > 1;
+  const objects = isStrict || namespace !== undefined ? readAll(sources) : [];
+  if (isRefusal(objects) && isStrict) return objects;
+
+  const known = isRefusal(objects) ? [] : objects;
+  const elsewhere = checkNamespace(known, namespace);
+  if (elsewhere !== null) return elsewhere;
+
+  const flags = otherFlags(line, ...fileFlags, ...impliedFlags);
+  if (verb === "delete") return asDeletion(known, flags, namespace === undefined ? (contextNamespace ?? "default") : null);
+
+  const isCreate = verb === "create" && others.length === 0;
+  return {
+    words: [...(isCreate ? ["apply"] : line.words), ...flags],
+    manifest: sources.map(({ text }) => text.replace(/(?<!\n)$/, "\n")).join("---\n"),
+    notes: isCreate ? [createNote] : [],
+  };
+}
+
+async function readSources(line: ToolLine, terminal: Terminal): Promise<readonly Source[] | Refusal> {
+  const paths = flagsNamed(line, "f", "filename").flatMap(({ value }) => (value ?? "").split(","));
+  const folders = flagsNamed(line, "k", "kustomize");
+  if (folders.length > 1 || (folders.length > 0 && paths.length > 0))
+    return refuse("bad-argument", "-k takes one folder, and goes without -f.", "Use a command for each.");
+  if (folders[0] !== undefined) {
+    const rendered = await renderKustomization(folders[0].value ?? "", terminal);
+    return isRefusal(rendered) ? rendered : [rendered];
+  }
+
+  const sources: Source[] = [];
+  let size = 0;
+  for (const path of paths) {
+    const read = await readPath(path, { terminal, depth: isOn(line, "R", "recursive") ? "recursive" : "flat", room: maxBytes - size });
+    if (isRefusal(read)) return read;
+    sources.push(...read);
+    size += read.reduce((sum, { text }) => sum + text.length, 0);
+  }
+  return sources;
+}
+
+interface Reading {
+  readonly terminal: Terminal;
+  readonly depth: "flat" | "recursive";
+  /** How many characters are left of the limit. */
+  readonly room: number;
+}
+
+async function readPath(path: string, { terminal, depth, room }: Reading): Promise<readonly Source[] | Refusal> {
+  const files = await listManifests(path, depth);
+  if (isRefusal(files)) return files;
+
+  const sources: Source[] = [];
+  let left = room;
+  for (const file of files) {
+    const source = await readSource(file, terminal);
+    if (isRefusal(source)) return source;
+    left -= source.text.length;
+    if (left < 0) return refuseTooLarge("The sum of these files");
+    // kubectl skips a file that has only comments.
+    if (/^[ \t]*(?!---\s*$)[^\s#]/m.test(source.text)) sources.push(source);
+  }
+
+  if (sources.length > 0) return sources;
+  const hint = "Of a folder, only .yaml, .yml and .json files count. For its subfolders, add -R.";
+  return refuse("unreadable-file", `${path === "-" ? "The standard input" : path} has no manifest.`, path === "-" ? "" : hint);
+}
+
+function readAll(sources: readonly Source[]): readonly JsonObject[] | Refusal {
+  const objects: JsonObject[] = [];
+  for (const source of sources) {
+    const read = readDocuments(source, "objects");
+    if (isRefusal(read)) return read;
+    objects.push(...read);
+  }
+  return objects;
+}
+
+/** kubectl refuses this too. The bot would take the object's own namespace. */
+function checkNamespace(objects: readonly JsonObject[], namespace: string | undefined): Refusal | null {
+  const other = objects.find((object) => ![namespace, ""].includes(textAt(object, "metadata", "namespace")));
+  if (namespace === undefined || other === undefined) return null;
+  return refuse("bad-argument", `${targetOf(other)} is not in the namespace ${namespace}.`, "Leave -n out, or change the file.");
+}
+
+/** Without a namespace the bot would take an object of that name from any, so one is always given. */
+function asDeletion(objects: readonly JsonObject[], flags: readonly string[], fallback: string | null): WithFiles {
+  const lacksNamespace = objects.some((object) => textAt(object, "metadata", "namespace") === "");
+  const place = fallback !== null && lacksNamespace ? ["-n", fallback] : [];
+  return { words: ["delete", ...objects.map(targetOf), ...flags, ...place], manifest: null };
+}
+
+export async function withPatchFile(line: ToolLine, path: string, terminal: Terminal): Promise<WithFiles | Refusal> {
+  const source = await readSource(path, terminal);
+  if (isRefusal(source)) return source;
+  return { words: [...line.words, ...otherFlags(line, "patch-file"), "--patch", source.text, ...line.tail], manifest: null };
+}

@@ -1,0 +1,55 @@
+// Does the local part of a line: its files, its editor, and the context that its tool would have used.
+
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { readContext } from "./kubeconfig.ts";
+import type { Outcome } from "./outcome.ts";
+import type { Line } from "./send.ts";
+import type { Session } from "./session.ts";
+import { flagsNamed, lastValue, splitLine, type ToolLine } from "./tool-line.ts";
+
+export interface Prepared extends Line {
+  readonly notes?: readonly string[];
+  /** Cleans up. For a line that the bot has not taken, it may return a sentence to add to the hint. */
+  readonly afterSend?: (result: "taken" | "not-taken") => Promise<string | null>;
+}
+
+/** Returns an outcome if the run ends here. */
+export async function prepareLine(session: Session): Promise<Prepared | Outcome | Refusal> {
+  const { terminal, options } = session;
+  const line = splitLine(options.words);
+  const [verb = ""] = line.words;
+  if (flagsNamed(line, "kubeconfig").length > 0)
+    return refuse("unknown-flag", "The bot has its own access to clusters, and takes no --kubeconfig.", "Name the cluster with --context.");
+
+  const context = await readContext(line, terminal.env);
+  if (isRefusal(context)) return context;
+
+  const isKubectlLike = line.tool === "kubectl" || line.tool === null;
+  if (isKubectlLike && verb === "edit") return (await import("./edit.ts")).prepareEdit(session, line, context);
+
+  const local = await readLocalFiles(session, line, context?.namespace ?? null);
+  if (isRefusal(local)) return local;
+  return { words: options.words, manifest: null, ...local, context };
+}
+
+export type WithFiles = Omit<Prepared, "context">;
+
+/** Returns null for a line that names no file. What is needed for files is loaded only here. */
+async function readLocalFiles({ terminal }: Session, line: ToolLine, namespace: string | null): Promise<WithFiles | Refusal | null> {
+  const [verb = "", second = ""] = line.words;
+  const has = (...names: readonly string[]): boolean => flagsNamed(line, ...names).length > 0;
+
+  if (line.tool === "helm") return has("f", "values") && verb !== "list" && verb !== "ls" ? (await import("./helm-values.ts")).withValues(line, terminal) : null;
+  if (line.tool === "flux") return null;
+
+  const isGenerated = second === "secret" || (/^(?:configmap|cm)$/.test(second) && has("from-file", "from-env-file"));
+  if (verb === "create" && isGenerated) return (await import("./generate.ts")).generateObject(line, terminal);
+
+  const patchFile = lastValue(line, "patch-file");
+  if (verb === "patch" && patchFile !== undefined) return (await import("./manifests.ts")).withPatchFile(line, patchFile, terminal);
+
+  // For `logs`, -f means follow.
+  const takesFiles = /^(?:apply|diff|create|replace|delete)$/.test(verb) || (line.tool === null && second === "apply");
+  if (!takesFiles || !has("f", "filename", "k", "kustomize")) return null;
+  return (await import("./manifests.ts")).withManifests(line, terminal, namespace);
+}

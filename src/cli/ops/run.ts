@@ -1,0 +1,97 @@
+// Runs one line of `countersign ops`: reads its local files, sends it, and follows its request.
+
+import type { PlanAnswer } from "../../core/ports/terminal.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
+import { loadCredentials } from "../agent/credentials.ts";
+import { isUsageError, UsageError } from "../args.ts";
+import { connect } from "./bot.ts";
+import { follow } from "./follow.ts";
+import { readOptions, wantsJson } from "./options.ts";
+import { exitCodes, type Outcome, planOutcome } from "./outcome.ts";
+import { type Prepared, prepareLine } from "./prepare.ts";
+import { openScreen } from "./screen.ts";
+import { send } from "./send.ts";
+import { firstCall, refusedOutcome, type Session } from "./session.ts";
+import type { Terminal } from "./terminal.ts";
+
+export async function runOps(argv: readonly string[], terminal: Terminal): Promise<number> {
+  const screen = openScreen(terminal, wantsJson(argv) ? "json" : "text");
+  let outcome: Outcome;
+  try {
+    const options = readOptions(argv);
+    const credentials = loadCredentials(options.bot, terminal.env, "ops --bot");
+    outcome = await runLine({ terminal, screen, options, call: connect(credentials, terminal.wait, screen.note) });
+  } catch (error) {
+    const message = errorMessage(error);
+    if (isUsageError(error)) outcome = { kind: "usage", message, hint: "For help: countersign ops --help" };
+    else outcome = { kind: "unknown", message, hint: "Before you try again, look for the request in Slack." };
+  }
+
+  screen.finish(outcome);
+  return exitCodes[outcome.kind];
+}
+
+async function runLine(session: Session): Promise<Outcome> {
+  const [verb = "", ...rest] = session.options.words;
+  if (["wait", "request", "cancel"].includes(verb)) return runOnRequest(session, verb, rest);
+
+  const prepared = await prepareLine(session);
+  if (isRefusal(prepared)) return refusedOutcome(prepared);
+  return "kind" in prepared ? prepared : sendPrepared(session, prepared);
+}
+
+async function sendPrepared(session: Session, line: Prepared): Promise<Outcome> {
+  const { screen } = session;
+  for (const note of line.notes ?? []) screen.note(note);
+
+  const answer = await send(session, line);
+  const isTaken = answer.kind === "plan" || answer.kind === "text";
+  const kept = await line.afterSend?.(isTaken ? "taken" : "not-taken");
+  const withKept = (outcome: Outcome): Outcome => ({ ...outcome, hint: [outcome.hint, kept].filter(Boolean).join("\n") });
+  if (answer.kind === "unconfirmed") {
+    const message = `It is not known whether this became a request. ${answer.message}`;
+    return withKept({ kind: "unknown", message, hint: "Look for it in Slack before you send it again." });
+  }
+  if (!isTaken) return withKept(refusedOutcome(answer));
+
+  for (const note of answer.notes) screen.note(note);
+  return answer.kind === "text" ? { kind: "answered", message: "", answer: answer.text } : followNew(session, answer);
+}
+
+async function followNew(session: Session, { plan, isJoined }: PlanAnswer): Promise<Outcome> {
+  if (isJoined && plan.isOver) session.screen.note("The same change was turned down within the last hour, so nobody is asked again.");
+  else if (isJoined) session.screen.note("The same change is requested already. This follows that request.");
+
+  return withOutput(session, await follow(session, plan, isJoined ? "joined" : "own"));
+}
+
+/** Prints what a command in a pod wrote, if a rule lets this client read it. */
+async function withOutput(session: Session, outcome: Outcome): Promise<Outcome> {
+  const plan = outcome.plans?.at(-1);
+  if (!plan?.hasOutput || !["done", "failed"].includes(outcome.kind)) return outcome;
+
+  const answer = await send(session, { words: ["output", plan.id], manifest: null, context: null });
+  if (answer.kind !== "text") return { ...outcome, hint: `Its output is in Slack. ${"message" in answer ? answer.message : ""}` };
+
+  for (const note of answer.notes) session.screen.note(note);
+  return { ...outcome, answer: answer.text };
+}
+
+async function runOnRequest(session: Session, verb: string, [id, ...others]: readonly string[]): Promise<Outcome> {
+  const { call, options } = session;
+  if (id === undefined || others.length > 0) throw new UsageError(`${verb} takes the id of one request, such as r-4k7m2qx.`);
+
+  if (verb === "cancel") {
+    const { answer, wasLost } = await call("countersign/withdraw", { id, reason: options.reason }, firstCall(session));
+    if (answer.kind === "plan") return { ...planOutcome([answer.plan], answer.plan), kind: "answered" };
+    return wasLost ? { ...refusedOutcome(answer), kind: "unknown" } : refusedOutcome(answer);
+  }
+
+  const { answer } = await call("countersign/plan", { id }, firstCall(session));
+  if (answer.kind === "no-answer") return { kind: "unknown", message: answer.message };
+  if (answer.kind !== "plan") return refusedOutcome(answer);
+
+  const waits = options.waits && verb === "wait";
+  return withOutput(session, await follow({ ...session, options: { ...options, waits } }, answer.plan, "joined"));
+}

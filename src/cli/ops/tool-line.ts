@@ -1,0 +1,72 @@
+// Splits a line into its words and flags, far enough to find the local files that it names.
+
+import { helm } from "../../language/parse/tools/helm.ts";
+import { kubectl } from "../../language/parse/tools/kubectl.ts";
+import { splitAtDashes } from "./options.ts";
+
+export interface Flag {
+  readonly name: string;
+  /** null for a switch. */
+  readonly value: string | null;
+  /** Its words, as they were typed. */
+  readonly typed: readonly string[];
+}
+
+export interface ToolLine {
+  /** null for the bot's own commands, and for tools that read no kubeconfig. */
+  readonly tool: "kubectl" | "helm" | "flux" | null;
+  /** Without the tool's name. */
+  readonly words: readonly string[];
+  readonly flags: readonly Flag[];
+  /** From `--` on. */
+  readonly tail: readonly string[];
+}
+
+const moreValueFlags = "p patch patch-file from-literal from-file from-env-file cert key conflicts via w workspace";
+
+export function splitLine(all: readonly string[]): ToolLine {
+  const [own, tail] = splitAtDashes(all);
+  const tool = findTool(own[0] ?? "");
+  const takesValue = `${tool === "helm" ? helm.valueFlags : kubectl.valueFlags} ${moreValueFlags}`.split(/\s+/);
+
+  const words: string[] = [];
+  const flags: Flag[] = [];
+  const left = own.slice(tool === null ? 0 : 1);
+  for (let word = left.shift(); word !== undefined; word = left.shift()) {
+    if (word === "-Rf") left.unshift("-R", "-f");
+    else if (!/^--?[A-Za-z]/.test(word)) words.push(word);
+    else flags.push(readFlag(word, left, takesValue));
+  }
+  return { tool, words, flags, tail };
+}
+
+function findTool(word: string): ToolLine["tool"] {
+  if (kubectl.names.includes(word)) return "kubectl";
+  return word === "helm" || word === "flux" ? word : null;
+}
+
+/** Takes the value from `left` if it is a word of its own. */
+function readFlag(word: string, left: string[], takesValue: readonly string[]): Flag {
+  const [, long, joinedLong, short, joinedShort] = /^--([^=]+)(?:=(.*))?$|^-(.)=?(.+)?$/s.exec(word) ?? [];
+  const name = long ?? short ?? "";
+  const joined = joinedLong ?? joinedShort;
+  if (joined !== undefined || !takesValue.includes(name)) return { name, value: joined ?? null, typed: [word] };
+
+  const value = left.shift();
+  return { name, value: value ?? "", typed: value === undefined ? [word] : [word, value] };
+}
+
+export const flagsNamed = ({ flags }: ToolLine, ...names: readonly string[]): readonly Flag[] =>
+  flags.filter(({ name }) => names.includes(name));
+
+/** Of a flag that is given twice, the last counts, as in kubectl. */
+export const lastValue = (line: ToolLine, ...names: readonly string[]): string | undefined =>
+  flagsNamed(line, ...names).at(-1)?.value ?? undefined;
+
+export const isOn = (line: ToolLine, ...names: readonly string[]): boolean =>
+  flagsNamed(line, ...names).some(({ value }) => value === null || value === "true");
+
+/** Returns the other flags as they were typed, for one of the bot's own verbs. */
+export function otherFlags({ flags }: ToolLine, ...taken: readonly string[]): readonly string[] {
+  return flags.filter(({ name }) => !taken.includes(name)).flatMap(({ typed }) => typed);
+}
