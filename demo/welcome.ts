@@ -46,6 +46,9 @@ export function welcomeText(facts: WelcomeFacts): string {
       ? ""
       : `  9. After step 6, connect your own agent and sign in as Ana. It reads and proposes; people approve:
      claude mcp add --transport http countersign ${mcpUrl}
+     Or use a second terminal:
+     countersign login ${new URL(mcpUrl).origin}
+     countersign ops restart search because it is slow
 `;
   const git = hasGit
     ? `\n  As Ana, change a service by a pull request; Ben and Finn approve:\n     ${gitGreeting.text}\n`
