@@ -88,7 +88,7 @@ test("an agent finds the cause and proposes the rollback, two people approve, an
 
   await slackPage.step("ana sees her agent's card, and can't approve it", async () => {
     await slackPage.openChannel("platform-approvals");
-    await cardOf(slackPage, id).getByText(`'s agent (Claude Code). The agent wrote: “${cause}`).waitFor();
+    await cardOf(slackPage, id).getByText(`(from a terminal or an agent): “${cause}`).waitFor();
     await cardOf(slackPage, id).getByText("Review and approve").click();
     await slackPage.page
       .getByText(/your agent proposed it/)

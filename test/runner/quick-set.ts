@@ -77,6 +77,7 @@ export const slowFiles: readonly string[] = [
   "test/cli/login.test.ts",
   "test/cli/mcp.test.ts",
   "test/cli/names.test.ts",
+  "test/cli/ops.test.ts",
   "test/cli/plan.test.ts",
   "test/cli/policy-commands.test.ts",
   "test/cli/policy.test.ts",

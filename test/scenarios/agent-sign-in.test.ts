@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
+import { runCli } from "../cli/capture.ts";
 import { connectedBySdk, newMachine, pressing } from "../support/agent-sign-in.ts";
 import { sharedAgentTestEnv } from "../support/agents.ts";
 import { messageText } from "../support/chat.ts";
@@ -32,7 +33,7 @@ test("the SDK's client registers, signs in and refreshes; a refresh token that i
     assert.match(await sent("/token", { ...refresh, refresh_token }), /invalid_grant/);
 });
 
-test("after countersign login, the program countersign mcp proposes as Ana's agent", async (t) => {
+test("after countersign login, the program countersign mcp proposes for Ana, and countersign ops reads", async (t) => {
   const machine = newMachine(t);
   assert.match((await machine.login([baseUrl, "--device"])).err, /does not offer the device flow.*login http\S+\n$/);
   assert.equal((await machine.login([baseUrl], pressing("Sign in as Ana"))).code, 0);
@@ -45,7 +46,8 @@ test("after countersign login, the program countersign mcp proposes as Ana's age
   const proposal = { command: "restart shop/checkout", reason: "it hangs" };
   const answer = await client.callTool({ name: "propose_change", arguments: proposal });
   assert.notEqual(answer.isError, true, JSON.stringify(answer));
-  assert.match(messageText(await testEnv.card(({ text }) => text.includes("checkout"))), /agent \(Claude Code\)/);
+  assert.match(messageText(await testEnv.card(({ text }) => text.includes("checkout"))), /from a terminal or an agent/);
+  assert.equal((await runCli(["ops", "status", "shop/checkout"], machine.env)).code, 0);
   assert.notEqual(machine.kept(baseUrl).refreshAt, 0);
   assert.deepEqual(errorsOf(testEnv), []);
 });

@@ -2,22 +2,30 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { test } from "node:test";
+import { after, test } from "node:test";
 import { freePort } from "../cluster/ports.ts";
 import { sharedAgentTestEnv } from "../support/agents.ts";
+import type { Authenticator } from "../support/authenticator.ts";
+import { openBrowser } from "../support/browser.ts";
 import { approve, cardOf, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { nodeCommand } from "../support/from-sources.ts";
 import { type OpsSettings, opsEnv, opsOptions, requestOf, startOps, startRelay, type Words } from "../support/ops.ts";
-import { pause } from "../support/pause.ts";
+import { startPager } from "../support/pager.ts";
+import { longPause, pause } from "../support/pause.ts";
 import { seedDeployment } from "../support/scenario-steps.ts";
 import { takeSlackAway } from "../support/slack-outage.ts";
-import { ben, dev, eve } from "../support/test-env.ts";
-import { webUrl, withWebPage } from "../support/web.ts";
+import { ben, dev, eve, withStore } from "../support/test-env.ts";
+import { storePasskey, webUrl, withWebPage } from "../support/web.ts";
+import { visit } from "./web/visit.ts";
 
+const pager = await startPager({ after });
+const keys: Authenticator[] = [];
 const testEnv = await sharedAgentTestEnv({
   ...opsOptions,
-  config: (text) => withWebPage(opsOptions.config(text)),
-  async seed({ cluster }) {
+  config: (text) =>
+    withWebPage(opsOptions.config(text), `  pager: { url: "${pager.url}", allowPrivateNetwork: true }\n`),
+  async seed({ cluster, directory }) {
+    keys.push(await withStore(directory, (store) => storePasskey(store, ben)));
     for (const name of ["one", "two", "three"]) seedDeployment(cluster, name);
   },
 });
@@ -41,7 +49,9 @@ test("Guarantee (agents): Ctrl-C withdraws the request, and ends a shell's loop"
 });
 
 test("with its output closed, it still tells by its exit code how the request stands", async () => {
-  const child = spawn("sh", ["-c", `exec ${nodeCommand} src/cli.ts ops scale one 9 --no-wait`], { env: opsEnv(testEnv) });
+  const child = spawn("sh", ["-c", `exec ${nodeCommand} src/cli.ts ops scale one 9 --no-wait`], {
+    env: opsEnv(testEnv),
+  });
   child.stdout.destroy();
   child.stderr.destroy();
   assert.deepEqual(await once(child, "exit"), [8, null]);
@@ -71,14 +81,21 @@ test("Ctrl-C before the bot's answer withdraws the request, also if that answer 
 });
 
 test("Ctrl-C says so if the request has started or ended, or if the withdrawal is not confirmed", async (t) => {
-  const isPoll = (method: string, running: { isStopped: boolean }) => method === "countersign/plan" && !running.isStopped;
+  const isPoll = (method: string, running: { isStopped: boolean }) =>
+    method === "countersign/plan" && !running.isStopped;
   const cases = [
     ["scale two 2", /is done/, /done: [\s\S]*It had ended already, so it was not withdrawn/],
-    ["set image two registry.acme.example/shop/checkout:v42", /is being verified|verif/, /has started, so it can't be withdrawn/],
+    [
+      "set image two registry.acme.example/shop/checkout:v42",
+      /is being verified|verif/,
+      /has started, so it can't be withdrawn/,
+    ],
   ] as const;
   for (const [line, cardSays, says] of cases) {
     const state = { isStopped: false };
-    const env = await startRelay(t, testEnv, (method, pass) => (isPoll(method, state) ? new Promise(() => undefined) : pass()));
+    const env = await startRelay(t, testEnv, (method, pass) =>
+      isPoll(method, state) ? new Promise(() => undefined) : pass(),
+    );
     const running = startOps(testEnv, line, { env, user: dev });
     const card = await cardOf(testEnv, await requestOf(running));
     await approve(testEnv, ben, card);
@@ -124,7 +141,11 @@ test("it waits out a rate limit, and says what it knows of a bot that does not a
   assert.deepEqual([away.code, away.err.includes("trying again")], [1, false]);
   const silent = await ops("restart one", { env: await startRelay(t, testEnv, async () => null) });
   assert.deepEqual([silent.code, silent.err.includes("not known whether this became a request")], [6, true]);
-  const unknownMethod = JSON.stringify({ jsonrpc: "2.0", id: 1, error: { code: -32_601, message: "Method not found" } });
+  const unknownMethod = JSON.stringify({
+    jsonrpc: "2.0",
+    id: 1,
+    error: { code: -32_601, message: "Method not found" },
+  });
   assert.match((await ops("status", { env: await startRelay(t, testEnv, async () => unknownMethod) })).err, /too old/);
 });
 
@@ -138,13 +159,17 @@ test("it follows a request across a restart of the bot", async () => {
   assert.equal((await running.result).code, 0);
 });
 
-test("while Slack is down, a request is made and links to its page", async () => {
+test("while Slack is down, a request is made, and approved on the page that it links to", async () => {
   await sendCommand(testEnv, eve, "whoami");
   const bringBack = takeSlackAway(testEnv.slack);
   const running = startOps(testEnv, "scale three 3", { user: eve });
   const id = await requestOf(running);
   assert.ok((await running.shows(/Waiting for/)).includes(`Page: ${webUrl}/web/requests/${id}`));
-  running.interrupt();
-  assert.equal((await running.result).code, 7);
+
+  const browser = openBrowser({ baseUrl: webUrl, port: Number(new URL(testEnv.baseUrl).port), providers: [] });
+  const bens = await visit(browser, keys[0] ?? assert.fail("no passkey"));
+  while (!/approvers were called by the pager/.test((await bens.open(id)).text)) await longPause();
+  await bens.approve(id);
+  assert.equal((await running.result).code, 0);
   bringBack();
 });

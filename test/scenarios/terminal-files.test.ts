@@ -6,7 +6,15 @@ import { test } from "node:test";
 import { at, type Json, listAt, mapAt } from "../../src/core/json/json.ts";
 import { sharedAgentTestEnv } from "../support/agents.ts";
 import { approve, cardOf, sendCommand } from "../support/chat.ts";
-import { type OpsSettings, opsOptions, requestOf, runApproved, startOps, type Words, writeFiles } from "../support/ops.ts";
+import {
+  type OpsSettings,
+  opsOptions,
+  requestOf,
+  runApproved,
+  startOps,
+  type Words,
+  writeFiles,
+} from "../support/ops.ts";
 import { ana, ben, chloe, dev, eve, finn } from "../support/test-env.ts";
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
@@ -25,16 +33,42 @@ const testEnv = await sharedAgentTestEnv({
     const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", metadata: { name: "everything" } };
     objects.put({ ...rbac, kind: "ClusterRole", rules: [{ apiGroups: ["*"], resources: ["*"], verbs: ["*"] }] });
     const roleRef = { kind: "ClusterRole", name: "everything" };
-    objects.put({ ...rbac, kind: "ClusterRoleBinding", roleRef, subjects: [{ kind: "Group", name: "acme:engineers" }] });
-    objects.put({ apiVersion: "batch/v1", kind: "CronJob", metadata: inShop("feed"), spec: { schedule: "0 3 1 1 *", jobTemplate } });
-    objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata: inShop("worker"), data: { url: `amqp://worker:${stored}@queue`, mode: "steady" } });
-    objects.put({ apiVersion: "v1", kind: "Secret", type: "Opaque", metadata: inShop("login"), data: { user: base64("shop-user-1"), password: base64(stored) } });
+    objects.put({
+      ...rbac,
+      kind: "ClusterRoleBinding",
+      roleRef,
+      subjects: [{ kind: "Group", name: "acme:engineers" }],
+    });
+    objects.put({
+      apiVersion: "batch/v1",
+      kind: "CronJob",
+      metadata: inShop("feed"),
+      spec: { schedule: "0 3 1 1 *", jobTemplate },
+    });
+    objects.put({
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: inShop("worker"),
+      data: { url: `amqp://worker:${stored}@queue`, mode: "steady" },
+    });
+    objects.put({
+      apiVersion: "v1",
+      kind: "Secret",
+      type: "Opaque",
+      metadata: inShop("login"),
+      data: { user: base64("shop-user-1"), password: base64(stored) },
+    });
   },
 });
 const ops = (words: Words, settings?: OpsSettings) => startOps(testEnv, words, settings).result;
 const live = (kind: string, name: string, namespace = "shop"): Json =>
-  JSON.parse(JSON.stringify(testEnv.cluster.objects.list(kind, namespace).find(({ metadata }) => metadata.name === name) ?? null));
-const configMap = (name: string, more = ""): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name}${more} }\ndata: { a: "ü" }`;
+  JSON.parse(
+    JSON.stringify(
+      testEnv.cluster.objects.list(kind, namespace).find(({ metadata }) => metadata.name === name) ?? null,
+    ),
+  );
+const configMap = (name: string, more = ""): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name}${more} }\ndata: { a: "ü" }`;
 
 async function succeeds(words: Words, settings?: OpsSettings): Promise<string> {
   const { code, all } = await runApproved(testEnv, words, settings);
@@ -52,7 +86,10 @@ test("a folder is applied in kubectl's order, in any encoding, and deleted again
     "sub/d.yaml": configMap("f-d"),
   });
   assert.match(await succeeds(`kubectl apply -f ${folder} -n shop --context production`), /f-a[\s\S]*f-b[\s\S]*f-c/);
-  assert.deepEqual(["f-a", "f-b", "f-d"].map((name) => at(live("ConfigMap", name), "data", "a")), ["ü", "ü", undefined]);
+  assert.deepEqual(
+    ["f-a", "f-b", "f-d"].map((name) => at(live("ConfigMap", name), "data", "a")),
+    ["ü", "ü", undefined],
+  );
   assert.equal((await ops(`apply -f ${folder} -n shop`)).code, 9);
   assert.match((await ops(`kubectl diff -Rf ${folder} -n shop`)).all, /f-d/);
 
@@ -81,8 +118,19 @@ test("-k runs the local kubectl without a shell, and --patch-file is read", asyn
   const settings = { env: { PATH: folder }, user: dev };
   assert.match((await ops(["kubectl", "diff", "-k", "a b;$(c)", "-n", "shop"], settings)).all, /built/);
   assert.match((await ops("kubectl apply -k other", settings)).err, /kubectl kustomize other failed: no such folder/);
-  assert.match((await ops("apply -k other", { env: { PATH: join(folder, "none") } })).err, /kubectl is not on the PATH/);
-  assert.match((await ops(`kubectl patch cm f-c -n shop --context production --patch-file ${folder}/patch.yaml --no-wait`, settings)).all, /\+\s+team: a/);
+  assert.match(
+    (await ops("apply -k other", { env: { PATH: join(folder, "none") } })).err,
+    /kubectl is not on the PATH/,
+  );
+  assert.match(
+    (
+      await ops(
+        `kubectl patch cm f-c -n shop --context production --patch-file ${folder}/patch.yaml --no-wait`,
+        settings,
+      )
+    ).all,
+    /\+\s+team: a/,
+  );
 });
 
 test("files that can't be meant are refused before anything is sent", async () => {
@@ -133,7 +181,10 @@ test("Guarantee (secrets): A hidden value that comes back unchanged from the edi
   await succeeds("edit cm/worker -n shop", editor("s/steady/quick/"));
   assert.deepEqual(at(live("ConfigMap", "worker"), "data"), { url: `amqp://worker:${stored}@queue`, mode: "quick" });
 
-  assert.match((await ops("edit cronjob/feed -n shop --no-wait", editor("s/--level=1/--level=2/"))).err, /could uncover a hidden/);
+  assert.match(
+    (await ops("edit cronjob/feed -n shop --no-wait", editor("s/--level=1/--level=2/"))).err,
+    /could uncover a hidden/,
+  );
   const refused = [
     ["cronjob/feed", "s/DB_PASSWORD/PG_PASSWORD/"],
     ["cm/worker", "s/@queue/@other/"],
@@ -147,7 +198,10 @@ test("Guarantee (secrets): A hidden value that comes back unchanged from the edi
 test("an edit without a change requests nothing, and one that fails keeps the person's work", async () => {
   const unchanged = editor("$ a # only a comment");
   assert.deepEqual([(await ops("edit cm/worker -n shop", unchanged)).code, unchanged.leftOver()], [9, 0]);
-  assert.match((await ops("edit cm/worker -n shop", editor("s/name: worker/name: other/"))).err, /can't change apiVersion, kind, name/);
+  assert.match(
+    (await ops("edit cm/worker -n shop", editor("s/name: worker/name: other/"))).err,
+    /can't change apiVersion, kind, name/,
+  );
   assert.match((await ops("edit cm -n shop", unchanged)).err, /edit takes one object/);
   assert.equal((await ops("edit cm/none -n shop", unchanged)).code, 1);
 
@@ -155,11 +209,16 @@ test("an edit without a change requests nothing, and one that fails keeps the pe
   assert.match(readFileSync(/kept in (\S+)/.exec(broken.err)?.[1] ?? "", "utf8"), /mode: \[mine/);
 
   const again = editor("s/mode: \\[mine/mode: mine/; t; s/mode: .*/mode: [mine/");
-  assert.match((await ops("edit cm/worker -n shop --no-wait", { ...again, isInteractive: true })).out, /\+\s+mode: mine/);
+  assert.match(
+    (await ops("edit cm/worker -n shop --no-wait", { ...again, isInteractive: true })).out,
+    /\+\s+mode: mine/,
+  );
   assert.match(readFileSync(again.seen, "utf8"), /^# The edited object: /);
 
   const { err } = await ops("edit cm/worker -n shop", editor("s/mode: .*/mode: [1]/"));
-  const [, patch = ""] = /again: countersign ops patch production:shop\/configmap.v1\/worker --type merge --patch-file (\S+)/.exec(err) ?? [];
+  const [, patch = ""] =
+    /again: countersign ops patch production:shop\/configmap.v1\/worker --type merge --patch-file (\S+)/.exec(err) ??
+    [];
   assert.ok(existsSync(patch), err);
 });
 
@@ -167,7 +226,8 @@ test("Guarantee (secrets): A Secret's new value from a terminal never passes thr
   const [literal, inFile, edited, manifest] = ["barley-soup-78", "olive-loaf-79\r\n", "rye-crust-80", "plum-jam-81"];
   const folder = writeFiles(testEnv, { token: inFile });
   const create = `kubectl create secret generic made -n shop --from-literal=password=${literal} --from-file=${folder}/token`;
-  const secret = (fields: string) => `apiVersion: v1\nkind: Secret\nmetadata: { name: sent, namespace: shop }\n${fields}\n`;
+  const secret = (fields: string) =>
+    `apiVersion: v1\nkind: Secret\nmetadata: { name: sent, namespace: shop }\n${fields}\n`;
   const printed = [
     await succeeds(create, { user: eve }),
     await succeeds("kubectl edit secret login -n shop", editor(`$ a stringData: { password: ${edited} }`, eve)),
@@ -183,12 +243,15 @@ test("Guarantee (secrets): A Secret's new value from a terminal never passes thr
     await ops(`${create} --context nowhere`),
     await ops(["patch", "secret/login", "-n", "shop", "-p", JSON.stringify({ stringData: { password: literal } })]),
     ...(await Promise.all(
-      [`data: { password: ${manifest} }`, `stringData: { password: [${manifest} }`, `stringData: ${manifest}`].map((fields) =>
-        ops("apply -f - --no-wait", { stdin: secret(fields), user: finn }),
+      [`data: { password: ${manifest} }`, `stringData: { password: [${manifest} }`, `stringData: ${manifest}`].map(
+        (fields) => ops("apply -f - --no-wait", { stdin: secret(fields), user: finn }),
       ),
     )),
   ];
-  assert.deepEqual(failures.filter(({ code }) => code !== 1), []);
+  assert.deepEqual(
+    failures.filter(({ code }) => code !== 1),
+    [],
+  );
   assert.match(failures[0]?.err ?? "", /Sending only the edited keys would remove them/);
 
   const waiting = startOps(testEnv, `${create}2`.replace("token2", "token --from-literal=more=x"), { user: eve });
@@ -198,13 +261,26 @@ test("Guarantee (secrets): A Secret's new value from a terminal never passes thr
   await sendCommand(testEnv, ana, `request ${id}`);
   waiting.interrupt();
   await waiting.result;
-  await testEnv.slack.waitForMessage((message) => message.channel === testEnv.slack.channel("#countersign-audit")?.id && JSON.stringify(message).includes(id));
+  await testEnv.slack.waitForMessage(
+    (message) =>
+      message.channel === testEnv.slack.channel("#countersign-audit")?.id && JSON.stringify(message).includes(id),
+  );
   await testEnv.stopBot();
 
   const { slack } = testEnv;
   const messages = [...slack.messages("#platform-approvals"), ...slack.messages("#countersign-audit")];
   const files = messages.flatMap((message) => message.files.map((file) => slack.file(file)?.content.toString()));
-  const seen = JSON.stringify([slack.calls(), messages, files, slack.modalsOf(ben), slack.ephemerals(ana), await testEnv.records(), testEnv.faults, printed, failures]);
+  const seen = JSON.stringify([
+    slack.calls(),
+    messages,
+    files,
+    slack.modalsOf(ben),
+    slack.ephemerals(ana),
+    await testEnv.records(),
+    testEnv.faults,
+    printed,
+    failures,
+  ]);
   assert.ok(seen.includes("shop/secret/made"));
   for (const value of [literal, inFile.trim(), edited, manifest].flatMap((text) => [text, base64(text).slice(0, 12)]))
     assert.ok(!seen.includes(value), seen.slice(seen.indexOf(value) - 300, seen.indexOf(value) + 50));

@@ -5,9 +5,17 @@ import { test } from "node:test";
 import { LOGIN_CLIENT } from "../../demo/sign-in/section.ts";
 import { textAt } from "../../src/core/json/json.ts";
 import { sharedAgentTestEnv } from "../support/agents.ts";
-import { approve, cardOf, messageText, requestIn, sendCommand } from "../support/chat.ts";
+import { approve, cardOf, messageText, requestIn, saysOf, sendCommand } from "../support/chat.ts";
 import { callTool } from "../support/mcp.ts";
-import { type OpsSettings, opsOptions, requestOf, runApproved, startOps, type Words, writeFiles } from "../support/ops.ts";
+import {
+  type OpsSettings,
+  opsOptions,
+  requestOf,
+  runApproved,
+  startOps,
+  type Words,
+  writeFiles,
+} from "../support/ops.ts";
 import { seedDeployment } from "../support/scenario-steps.ts";
 import { ana, ben, chloe, dev, eve, finn } from "../support/test-env.ts";
 
@@ -52,7 +60,10 @@ test("Guarantee (agents): A terminal exits with 0 only for a change that is done
   const denied = startOps(testEnv, "scale two 3 --json");
   await testEnv.vote(ben, await cardOf(testEnv, await requestOf(denied)), "deny", "not now");
   const { code, out, err } = await denied.result;
-  assert.deepEqual([code, JSON.parse(out).outcome, JSON.parse(out).requests[0].votes[0].reason], [3, "denied", "not now"]);
+  assert.deepEqual(
+    [code, JSON.parse(out).outcome, JSON.parse(out).requests[0].votes[0].reason],
+    [3, "denied", "not now"],
+  );
   assert.match(err, /ben denied: “not now”/i);
   assert.match((await ops("scale two 3")).all, /turned down within the last hour[\s\S]* denied: /);
 
@@ -64,7 +75,10 @@ test("Guarantee (agents): A terminal exits with 0 only for a change that is done
   assert.equal((await waiting.result).code, 7);
 
   const others = await Promise.all(["scale two 1", "scale nowhere 1", "--json"].map((line) => ops(line)));
-  assert.deepEqual(others.map((ran) => ran.code), [9, 1, 2]);
+  assert.deepEqual(
+    others.map((ran) => ran.code),
+    [9, 1, 2],
+  );
   assert.deepEqual(Object.keys(JSON.parse(others[2]?.out ?? "")), Object.keys(JSON.parse(out)));
 });
 
@@ -82,7 +96,11 @@ test("a changed plan is printed again, and followed", async () => {
   assert.equal((await runApproved(testEnv, "scale four 2", { user: dev })).code, 0);
   await approve(testEnv, ben, card);
   await running.shows(/The plan has changed.*version 2:[\s\S]*-\s+replicas: 2/);
-  await approve(testEnv, ben, await testEnv.card((one) => one.text.includes(id) && messageText(one).includes("version 2")));
+  await approve(
+    testEnv,
+    ben,
+    await testEnv.card((one) => saysOf(id, "waits to be approved")(one) && messageText(one).includes("version 2")),
+  );
   assert.equal((await running.result).code, 0);
 });
 
@@ -91,18 +109,21 @@ test("the reason is needed where a rule says so, and ends at the next flag", asy
   assert.equal(code, 1);
   assert.match(err, /You need a reason[\s\S]*because [\s\S]*--reason TEXT/);
 
-  const reason = "it's \"odd\" -- a & b";
+  const reason = 'it\'s "odd" -- a & b';
   const { id } = await planned(["pause", "--reason", reason, "three"], { user: dev });
   assert.match(await sendCommand(testEnv, ben, `request ${id}`), /it's "odd" -- a &(amp;)? b/);
-  assert.match((await ops("restart three because it hangs -n web", { user: dev })).err, /three/);
+  assert.match((await ops("restart three because it hangs -n default", { user: dev })).err, /three.*default/);
   assert.match((await ops("restart three because it hangs --dry-run", { user: dev })).err, /A dry run needs Slack/);
 });
 
 test("each word reaches the bot as the shell passed it, or is refused", async () => {
-  const value = "a \"b\" it's <c> &amp; “d” `e` because";
+  const value = 'a "b" it\'s <c> &amp; “d” `e` because';
   const { diff } = await planned(["set", "env", "three", `GREETING=${value}`], { user: chloe });
   assert.ok(diff.includes(JSON.stringify(value)), diff);
-  assert.match((await planned(["kubectl", "annotate", "deploy", "three", "note=x y", "-n", "shop"], { user: chloe })).diff, /note: x y/);
+  assert.match(
+    (await planned(["kubectl", "annotate", "deploy", "three", "note=x y", "-n", "shop"], { user: chloe })).diff,
+    /note: x y/,
+  );
   assert.match((await ops(["logs", "one", "--grep", "“x”"])).err, /Word 4 would not reach the bot as it is written/);
   assert.match((await ops("restart one -- now")).err, /takes nothing after “--”/);
 });
@@ -110,32 +131,51 @@ test("each word reaches the bot as the shell passed it, or is refused", async ()
 test("reads answer, and of get only kubectl's text is the output", async () => {
   assert.match((await ops("status shop/checkout")).out, /checkout/);
   const names = await ops("kubectl get deploy -n shop -o name");
-  assert.deepEqual([names.code, names.out.split("\n").filter((line) => !line.startsWith("deployment.apps/"))], [0, [""]]);
+  assert.deepEqual(
+    [names.code, names.out.split("\n").filter((line) => !line.startsWith("deployment.apps/"))],
+    [0, [""]],
+  );
   assert.equal(JSON.parse((await ops("kubectl get deploy one -n shop -o json")).out).metadata.name, "one");
   assert.match((await ops("kubectl get pods -n shop")).out, /^NAME +READY +STATUS/);
   assert.equal((await ops("kubectl get pods -n shop -l app=none")).out, "");
-  assert.match((await ops("diagnose checkout")).all, /`countersign ops rollback production:shop\/deployment\/checkout --to 41`/);
+  assert.match(
+    (await ops("diagnose checkout")).all,
+    /`countersign ops rollback production:shop\/deployment\/checkout --to 41`/,
+  );
   assert.match((await ops("help")).out, /Reads:[\s\S]* logs [\s\S]*Changes[\s\S]* rollback /);
   assert.match((await ops("help scale")).out, /^countersign ops scale .*\n[\s\S]* --reason TEXT/);
 });
 
 test("a hint names countersign ops where that works, and Slack where it is needed", async () => {
   assert.match((await ops("restart shop/chekout")).err, /`countersign ops restart \S*checkout`/);
-  assert.match((await ops("halt because why not")).err, /does not work from a terminal[\s\S]*`\/ops halt because why not`/);
+  assert.match(
+    (await ops("halt because why not")).err,
+    /does not work from a terminal[\s\S]*`\/ops halt because why not`/,
+  );
   assert.match((await ops("approvals")).err, /Type it in Slack: `\/ops approvals`/);
   assert.match((await ops("apply")).err, /Add -f FILE/);
 });
 
 test("Guarantee (agents): A terminal requests another tool's line only if the bot can do exactly what it says", async () => {
   const user = finn;
-  assert.match((await planned("kubectl rollout restart deployment/three -n shop --context production", { user })).title, /^Restart/);
+  assert.match(
+    (await planned("kubectl rollout restart deployment/three -n shop --context production", { user })).title,
+    /^Restart/,
+  );
   assert.match((await planned("kubectl -n shop scale deploy three --replicas=6", { user })).diff, /replicas: 6/);
   assert.match((await planned("kubectl create configmap fresh -n shop --from-literal=a=b", { user })).diff, /a: b/);
 
-  const { code, all } = await ops("kubectl scale deploy/three --replicas=6 --current-replicas=2 -n shop because of load", { user });
+  const { code, all } = await ops(
+    "kubectl scale deploy/three --replicas=6 --current-replicas=2 -n shop because of load",
+    { user },
+  );
   assert.equal(code, 1);
   assert.match(all, /can't take --current-replicas[\s\S]*`countersign ops scale deploy\/three 6 -n shop because load`/);
-  for (const line of ["kubectl rollout restart deploy -n shop", "kubectl rollout restart deploy/three --dry-run=client", "kubectl proxy"])
+  for (const line of [
+    "kubectl rollout restart deploy -n shop",
+    "kubectl rollout restart deploy/three --dry-run=client",
+    "kubectl proxy",
+  ])
     assert.equal((await ops(line, { user })).code, 1, line);
 });
 
@@ -145,15 +185,22 @@ function withContext(name: string, namespace: string): OpsSettings {
 }
 
 test("Guarantee (agents): A line of kubectl from a terminal goes to the namespace of the current context, and says so", async () => {
-  const elsewhere = await ops("kubectl rollout restart deploy/three --no-wait", withContext("production", "web"));
+  const elsewhere = await ops("kubectl rollout restart deploy/three --no-wait", withContext("production", "default"));
   assert.equal(elsewhere.code, 1, elsewhere.all);
-  assert.match(elsewhere.err, /web/);
+  assert.match(elsewhere.err, /three.*default/);
 
   const here = await planned("kubectl rollout restart deploy/three", withContext("kind-dev", "shop"));
   assert.match(here.err, /no cluster named “kind-dev”.*It has production\.\nFrom your kubeconfig: --namespace shop/);
-  const node = (await ops("kubectl get nodes -o name", withContext("production", "shop"))).out.split(/[/\n]/)[1];
+  const nodes = await ops("kubectl get nodes -o name", withContext("production", "shop"));
+  const node = nodes.out.split(/[/\n]/)[1] ?? assert.fail(nodes.all);
   assert.match((await planned(`kubectl cordon ${node}`, withContext("production", "shop"))).title, /^Cordon/);
   assert.match((await planned("restart three", withContext("production", "web"))).title, /three/);
+});
+
+test("a line that asks for a terminal goes to the shell, which is no request", async () => {
+  assert.equal((await ops("kubectl exec -it one -n shop --json -- sh")).code, 2);
+  const { refusal, message } = JSON.parse((await ops("kubectl exec deploy/one -n shop --json -- df -h --json")).out);
+  assert.deepEqual([refusal, /exec/.test(message)], ["no-rule", true]);
 });
 
 test("Guarantee (agents): No control character from a cluster reaches a terminal, in an answer, a plan, a refusal or JSON", async () => {

@@ -1,7 +1,8 @@
 // Checks whether a request is a person's own: they requested it, get its access, or wrote what it applies.
-import { mayBeTerminal } from "../../core/records/agent-names.ts";
+
 import type { HumanId } from "../../core/ids.ts";
 import { isHuman } from "../../core/person.ts";
+import { mayBeTerminal } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
 
 /** Returns the first reason why the person may not approve it, addressed to them; null if it is not their own. */

@@ -197,7 +197,10 @@ export function requestFields(request: Request): Piece {
     kind: "fields",
     fields: [
       { label: "Requested by", value: [...requesterText(request.requester), ...answerAgeText(request)] },
-      { label: agent === undefined || mayBeTerminal(agent) ? "Reason" : "Reason, written by the agent", value: reasonText },
+      {
+        label: agent === undefined || mayBeTerminal(agent) ? "Reason" : "Reason, written by the agent",
+        value: reasonText,
+      },
       ...(agent === undefined ? [] : [{ label: clientLabel(agent), value: [code(visible(agent.client))] }]),
       ...(request.beneficiary === undefined ? [] : [{ label: "For", value: [person(request.beneficiary.userId)] }]),
       ...ticketField(request),

@@ -64,7 +64,11 @@ type Failure = NoAnswer & { readonly isUnreached?: boolean };
 /** These come before anything is sent. After any other error, the call may have arrived. */
 const notConnected = /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$|CERT|^UNABLE_TO_VERIFY/;
 
-async function callOnce(credentials: Credentials, message: JsonObject, signal: AbortSignal): Promise<TerminalAnswer | Failure> {
+async function callOnce(
+  credentials: Credentials,
+  message: JsonObject,
+  signal: AbortSignal,
+): Promise<TerminalAnswer | Failure> {
   let isSending = false;
   const post = async (credential: Credential): Promise<BotResponse> => {
     isSending = true;

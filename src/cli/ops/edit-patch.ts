@@ -19,7 +19,8 @@ export interface Patch {
 }
 
 /** Also finds a mark that is a part of a text, or whose surroundings were edited. */
-export const holdsHidden = (value: Json | undefined): boolean => /\*\*\*|\[redacted/.test(JSON.stringify(value ?? null));
+export const holdsHidden = (value: Json | undefined): boolean =>
+  /\*\*\*|\[redacted/.test(JSON.stringify(value ?? null));
 
 export function checkNothingHidden(operations: readonly Operation[]): Refusal | null {
   const found = operations.find(({ op, path, value }) => holdsHidden(path) || (op !== "test" && holdsHidden(value)));
@@ -39,11 +40,16 @@ export function toPatch(operations: readonly Operation[]): Patch {
     return { type: "merge", body: applyEdits({}, edits) };
   }
 
-  const pointer = (path: Path) => path.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
+  const pointer = (path: Path) =>
+    path.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
   return { type: "json", body: operations.map((operation) => ({ ...operation, path: pointer(operation.path) })) };
 }
 
-export function listOperations(before: Json | undefined, after: Json | undefined, path: Path = []): readonly Operation[] {
+export function listOperations(
+  before: Json | undefined,
+  after: Json | undefined,
+  path: Path = [],
+): readonly Operation[] {
   if (sameJson(before, after)) return [];
   if (after === undefined) return [{ op: "remove", path }];
   if (before === undefined) return [{ op: "add", path, value: after }];
@@ -51,7 +57,9 @@ export function listOperations(before: Json | undefined, after: Json | undefined
   if (!isJsonObject(before) || !isJsonObject(after)) return [{ op: "replace", path, value: after }];
 
   const own = (map: JsonObject, key: string) => (Object.hasOwn(map, key) ? map[key] : undefined);
-  return Object.keys({ ...before, ...after }).flatMap((key) => listOperations(own(before, key), own(after, key), [...path, key]));
+  return Object.keys({ ...before, ...after }).flatMap((key) =>
+    listOperations(own(before, key), own(after, key), [...path, key]),
+  );
 }
 
 /** Goes from the end, so that each index is still right when its turn comes. */
@@ -60,7 +68,8 @@ function inList(before: readonly Json[], after: readonly Json[], path: Path): re
   const keyOf = isNamed ? (item: Json) => textAt(item, "name") : canonicalJson;
   // Hidden values all look the same, so nobody can tell which of these the person kept.
   const hidden = before.filter(holdsHidden).map(keyOf);
-  if (new Set(hidden).size < hidden.length && !keepsHiddenInPlace(before, after)) return [{ op: "replace", path, value: after }];
+  if (new Set(hidden).size < hidden.length && !keepsHiddenInPlace(before, after))
+    return [{ op: "replace", path, value: after }];
 
   const guard = (index: number): readonly Operation[] =>
     isNamed ? [{ op: "test", path: [...path, index, "name"], value: keyOf(before[index] ?? null) }] : [];
@@ -75,8 +84,10 @@ function inList(before: readonly Json[], after: readonly Json[], path: Path): re
     const isOneChanged = !isNamed && oldEnd - from === 2 && newEnd - to === 2;
     if (isOneChanged) operations.push(...change(from + 1, to + 1));
     else {
-      for (let index = oldEnd - 1; index > from; index -= 1) operations.push(...guard(index), { op: "remove", path: [...path, index] });
-      for (const value of after.slice(to + 1, newEnd).toReversed()) operations.push({ op: "add", path: [...path, from + 1], value });
+      for (let index = oldEnd - 1; index > from; index -= 1)
+        operations.push(...guard(index), { op: "remove", path: [...path, index] });
+      for (const value of after.slice(to + 1, newEnd).toReversed())
+        operations.push({ op: "add", path: [...path, from + 1], value });
     }
     if (from !== -1) operations.push(...change(from, to));
     [oldEnd, newEnd] = [from, to];
@@ -91,7 +102,9 @@ function hasUniqueNames(items: readonly Json[]): boolean {
 
 /** Each hidden item is at its index, after the same item, which may be its flag. */
 const keepsHiddenInPlace = (before: readonly Json[], after: readonly Json[]): boolean =>
-  before.every((item, at) => !holdsHidden(item) || (sameJson(item, after[at]) && sameJson(before[at - 1], after[at - 1])));
+  before.every(
+    (item, at) => !holdsHidden(item) || (sameJson(item, after[at]) && sameJson(before[at - 1], after[at - 1])),
+  );
 
 /** Returns the indexes of a longest common subsequence. */
 function matchItems(before: readonly string[], after: readonly string[]): readonly (readonly [number, number])[] {
@@ -101,7 +114,9 @@ function matchItems(before: readonly string[], after: readonly string[]): readon
   for (let from = before.length - 1; from >= 0; from -= 1)
     for (let to = after.length - 1; to >= 0; to -= 1)
       table[from * width + to] =
-        before[from] === after[to] ? length(from + 1, to + 1) + 1 : Math.max(length(from + 1, to), length(from, to + 1));
+        before[from] === after[to]
+          ? length(from + 1, to + 1) + 1
+          : Math.max(length(from + 1, to), length(from, to + 1));
 
   const pairs: [number, number][] = [];
   for (let [from, to] = [0, 0]; from < before.length && to < after.length; ) {

@@ -23,7 +23,11 @@ export function secretManifest(original: JsonObject, edited: JsonObject): Secret
   if (!isSecret || (sameJson(before, after) && stringData === undefined)) return null;
 
   if (!sameJson(others, editedOthers))
-    return refuse("bad-value", "A Secret's values and its other fields can't change in one edit.", "Use an edit for each.");
+    return refuse(
+      "bad-value",
+      "A Secret's values and its other fields can't change in one edit.",
+      "Use an edit for each.",
+    );
   if (Object.keys(mapAt(before)).some((key) => !Object.hasOwn(mapAt(after), key)))
     return refuse("bad-value", "An edit can't remove a key of a Secret.", wholeHint);
 
@@ -31,7 +35,11 @@ export function secretManifest(original: JsonObject, edited: JsonObject): Secret
   const changed = Object.entries(mapAt(after)).filter(([key, value]) => value !== mapAt(before)[key]);
   const values = [...texts, ...changed];
   if (values.length === 0 || values.some(([, value]) => typeof value !== "string"))
-    return refuse("bad-value", "A Secret's value is a text.", "Put it in quotes: base64 under data, or plain under stringData.");
+    return refuse(
+      "bad-value",
+      "A Secret's value is a text.",
+      "Put it in quotes: base64 under data, or plain under stringData.",
+    );
 
   const encoded = texts.map(([key, value]) => [key, Buffer.from(String(value)).toString("base64")]);
   const data = Object.fromEntries([...changed, ...encoded]);
@@ -41,7 +49,11 @@ export function secretManifest(original: JsonObject, edited: JsonObject): Secret
 }
 
 /** An apply removes what the bot applied before and the manifest lacks. Only the cluster's dry run tells what that is. */
-export async function checkKeepsOtherKeys(session: Session, cluster: string, { manifest, keys }: SecretChange): Promise<Outcome | null> {
+export async function checkKeepsOtherKeys(
+  session: Session,
+  cluster: string,
+  { manifest, keys }: SecretChange,
+): Promise<Outcome | null> {
   const answer = await send(session, { words: ["diff", "--cluster", cluster], manifest, context: null });
   if (answer.kind === "unconfirmed") return { kind: "refused", message: answer.message };
   if (answer.kind !== "text") return refusedOutcome(answer);

@@ -21,10 +21,18 @@ import { otherFlags, type ToolLine } from "./tool-line.ts";
 const placeFlags = ["n", "namespace", "context", "cluster"];
 const patchFlags = ["via", "undo-if-worse"];
 
-export async function prepareEdit(session: Session, line: ToolLine, context: LocalContext | null): Promise<Prepared | Outcome | Refusal> {
+export async function prepareEdit(
+  session: Session,
+  line: ToolLine,
+  context: LocalContext | null,
+): Promise<Prepared | Outcome | Refusal> {
   const names = line.words.slice(1);
   if (names.length === 0 || otherFlags(line, ...placeFlags, ...patchFlags).length + line.tail.length > 0)
-    return refuse("bad-argument", "edit takes KIND/NAME, and only -n, --context, --via and --undo-if-worse.", "Example: countersign ops edit deployment/checkout -n shop");
+    return refuse(
+      "bad-argument",
+      "edit takes KIND/NAME, and only -n, --context, --via and --undo-if-worse.",
+      "Example: countersign ops edit deployment/checkout -n shop",
+    );
 
   const query = { words: [...names, ...otherFlags(line, ...patchFlags)], context };
   const { answer } = await session.call("countersign/object", query, firstCall(session));
@@ -33,7 +41,8 @@ export async function prepareEdit(session: Session, line: ToolLine, context: Loc
 
   // The request's target is the object that was shown, whatever the editor saves.
   const shown = normalizeObject(answer.object);
-  const text = header() + stringify(shown, { version: "1.1", lineWidth: 0, indentSeq: false, aliasDuplicateObjects: false });
+  const text =
+    header() + stringify(shown, { version: "1.1", lineWidth: 0, indentSeq: false, aliasDuplicateObjects: false });
   const original = readObject(text);
   if (isRefusal(original)) return original;
 
@@ -60,7 +69,8 @@ async function editObject(session: Session, editing: Editing): Promise<Prepared 
   const kept = `Your changes are kept in ${file}`;
 
   const change = await editFile(file, session.terminal, (saved) => readChange(original, saved));
-  const refusal = !isRefusal(change) && change?.kind === "secret" ? await checkKeepsOtherKeys(session, cluster, change) : null;
+  const refusal =
+    !isRefusal(change) && change?.kind === "secret" ? await checkKeepsOtherKeys(session, cluster, change) : null;
   const stopped = isRefusal(change) ? refusedOutcome(change) : refusal;
   const hasWork = stopped !== null && (await readFile(file, "utf8").catch(() => text)) !== text;
   if (stopped !== null && hasWork) return { ...stopped, hint: [stopped.hint, kept].filter(Boolean).join("\n") };
@@ -88,7 +98,11 @@ type Change =
 
 function toRequest({ original, cluster, flags }: Editing, change: Change) {
   if (change.kind === "secret")
-    return { words: ["apply", "--cluster", cluster, "--force-conflicts", ...flags], fileFlag: "-f", body: change.manifest };
+    return {
+      words: ["apply", "--cluster", cluster, "--force-conflicts", ...flags],
+      fileFlag: "-f",
+      body: change.manifest,
+    };
 
   const { type, body } = toPatch(change.operations);
   const words = ["patch", `${cluster}:${targetOf(original)}`, "--type", type, ...flags];

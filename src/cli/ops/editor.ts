@@ -12,7 +12,11 @@ export const header = (remark = "Only what you change is requested."): string =>
   `# ${visible(remark)}\n# *** is a hidden value: leave it as it is, or replace it whole. Save no change to stop.\n`;
 
 /** `read` judges each saved text. A person at a terminal gets its refusal in the editor, as with kubectl. */
-export async function editFile<T>(file: string, terminal: Terminal, read: (text: string) => T | Refusal): Promise<T | Refusal> {
+export async function editFile<T>(
+  file: string,
+  terminal: Terminal,
+  read: (text: string) => T | Refusal,
+): Promise<T | Refusal> {
   const interrupt = terminal.catchInterrupt();
   for (let refused: string | null = null; ; ) {
     const failure = await runEditor(file, terminal.env);

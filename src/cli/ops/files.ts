@@ -21,7 +21,11 @@ export const refuseTooLarge = (name: string, limit = maxBytes): Refusal =>
 
 export async function readBytes(path: string, terminal: Terminal, limit = maxBytes): Promise<Buffer | Refusal> {
   if (/^[a-z][a-z\d+.-]+:\/\//i.test(path))
-    return refuse("unreadable-file", "countersign ops fetches no URL.", "Download the file, read it, and name it with -f.");
+    return refuse(
+      "unreadable-file",
+      "countersign ops fetches no URL.",
+      "Download the file, read it, and name it with -f.",
+    );
 
   const chunks: Uint8Array[] = [];
   let size = 0;
@@ -41,7 +45,11 @@ export async function readBytes(path: string, terminal: Terminal, limit = maxByt
 const nameOf = (path: string): string => (path === "-" ? "The standard input" : path);
 
 const refuseUnreadable = (path: string, error: unknown): Refusal =>
-  refuse("unreadable-file", `${nameOf(path)} can't be read (${(error as NodeJS.ErrnoException).code}).`, "Check its name and its mode.");
+  refuse(
+    "unreadable-file",
+    `${nameOf(path)} can't be read (${(error as NodeJS.ErrnoException).code}).`,
+    "Check its name and its mode.",
+  );
 
 export async function readSource(path: string, terminal: Terminal): Promise<Source | Refusal> {
   const bytes = await readBytes(path, terminal);
@@ -81,12 +89,23 @@ export async function listManifests(path: string, depth: "flat" | "recursive"): 
 export function renderKustomization(folder: string, { env }: Terminal): Promise<Source | Refusal> {
   const name = `kubectl kustomize ${folder}`;
   return new Promise((resolve) => {
-    execFile("kubectl", ["kustomize", "--", folder], { env, encoding: "buffer", maxBuffer: maxBytes }, (error, out, err) => {
-      if (error === null) return resolve(decode(name, out));
-      if (error.code === "ERR_CHILD_PROCESS_STDIO_MAXBUFFER") return resolve(refuseTooLarge(name));
+    execFile(
+      "kubectl",
+      ["kustomize", "--", folder],
+      { env, encoding: "buffer", maxBuffer: maxBytes },
+      (error, out, err) => {
+        if (error === null) return resolve(decode(name, out));
+        if (error.code === "ERR_CHILD_PROCESS_STDIO_MAXBUFFER") return resolve(refuseTooLarge(name));
 
-      const why = error.code === "ENOENT" ? "kubectl is not on the PATH" : err.toString().trim();
-      resolve(refuse("unreadable-file", `${name} failed: ${why}`, "Or render it yourself, and pipe it to: countersign ops apply -f -"));
-    });
+        const why = error.code === "ENOENT" ? "kubectl is not on the PATH" : err.toString().trim();
+        resolve(
+          refuse(
+            "unreadable-file",
+            `${name} failed: ${why}`,
+            "Or render it yourself, and pipe it to: countersign ops apply -f -",
+          ),
+        );
+      },
+    );
   });
 }

@@ -23,7 +23,11 @@ export async function follow(session: Session, first: TerminalPlan, whose: "own"
     if (plan.nextPlan === null && !session.options.waits) break;
 
     const query = plan.nextPlan === null ? { id: plan.id, seen: plan.progress ?? "" } : { id: plan.nextPlan };
-    const { answer } = await session.call("countersign/plan", query, patience.stop.aborted ? afterInterrupt() : patience);
+    const { answer } = await session.call(
+      "countersign/plan",
+      query,
+      patience.stop.aborted ? afterInterrupt() : patience,
+    );
     if (answer.kind === "plan") plan = following.see(answer.plan);
     else if (!patience.stop.aborted || plan.nextPlan !== null) return lostTrack(following, query.id, answer);
   }

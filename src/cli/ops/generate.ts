@@ -17,10 +17,15 @@ type Entries = Promise<readonly Entry[] | Refusal>;
 /** The API server's limit for the data of one object. */
 const maxDataBytes = 1_048_576;
 
-const pipeHint = "Let kubectl write the manifest: add --dry-run=client -o yaml, and pipe it to: countersign ops apply -f -";
+const pipeHint =
+  "Let kubectl write the manifest: add --dry-run=client -o yaml, and pipe it to: countersign ops apply -f -";
 const botFlags = ["n", "namespace", "context", "cluster", "force-conflicts"];
 const dataFlags = ["from-literal", "from-file", "from-env-file"];
-const forms: Readonly<Record<string, readonly string[]>> = { configmap: dataFlags, generic: [...dataFlags, "type"], tls: ["cert", "key"] };
+const forms: Readonly<Record<string, readonly string[]>> = {
+  configmap: dataFlags,
+  generic: [...dataFlags, "type"],
+  tls: ["cert", "key"],
+};
 
 /** No refusal repeats a word of the line, which may be a value. */
 export async function generateObject(line: ToolLine, terminal: Terminal): Promise<WithFiles | Refusal> {
@@ -31,11 +36,20 @@ export async function generateObject(line: ToolLine, terminal: Terminal): Promis
   if (!/^[a-z\d.-]+$/.test(name ?? "") || others.length + line.tail.length > 0)
     return refuse("bad-argument", "This takes one name, in lower case.", "Put a value with spaces in quotes.");
   if (line.flags.some((flag) => ![...own, ...botFlags].includes(flag.name)))
-    return refuse("unknown-flag", `This takes only --${own.join(", --")}, --namespace, --context and --force-conflicts.`, pipeHint);
+    return refuse(
+      "unknown-flag",
+      `This takes only --${own.join(", --")}, --namespace, --context and --force-conflicts.`,
+      pipeHint,
+    );
 
   const entries = await readEntries(flagsNamed(line, ...own), terminal);
   if (isRefusal(entries)) return entries;
-  if (form === "tls" && entries.length !== 2) return refuse("missing-argument", "A TLS Secret needs a certificate and its key.", "Add --cert FILE and --key FILE.");
+  if (form === "tls" && entries.length !== 2)
+    return refuse(
+      "missing-argument",
+      "A TLS Secret needs a certificate and its key.",
+      "Add --cert FILE and --key FILE.",
+    );
 
   const type = form === "tls" ? "kubernetes.io/tls" : (lastValue(line, "type") ?? "Opaque");
   const content = isSecret ? { kind: "Secret", type, data: encode(entries, "base64") } : configMapContent(entries);
@@ -49,8 +63,13 @@ const encode = (entries: readonly Entry[], encoding: BufferEncoding): Record<str
 
 function configMapContent(entries: readonly Entry[]): object {
   const binary = entries.filter(([, value]) => !isUtf8(value));
-  const data = encode(entries.filter((entry) => !binary.includes(entry)), "utf8");
-  return binary.length === 0 ? { kind: "ConfigMap", data } : { kind: "ConfigMap", data, binaryData: encode(binary, "base64") };
+  const data = encode(
+    entries.filter((entry) => !binary.includes(entry)),
+    "utf8",
+  );
+  return binary.length === 0
+    ? { kind: "ConfigMap", data }
+    : { kind: "ConfigMap", data, binaryData: encode(binary, "base64") };
 }
 
 async function readEntries(flags: readonly Flag[], terminal: Terminal): Entries {
@@ -63,8 +82,14 @@ async function readEntries(flags: readonly Flag[], terminal: Terminal): Entries 
 
   const keys = entries.map(([key]) => key);
   if (keys.some((key) => !/^[\w.-]+$/.test(key)))
-    return refuse("bad-value", "A key is missing or not valid.", "Write KEY=VALUE. A key has letters, digits, _, - and dots.");
-  return new Set(keys).size === keys.length ? entries : refuse("bad-value", "A key is given twice.", "Keep one of the two.");
+    return refuse(
+      "bad-value",
+      "A key is missing or not valid.",
+      "Write KEY=VALUE. A key has letters, digits, _, - and dots.",
+    );
+  return new Set(keys).size === keys.length
+    ? entries
+    : refuse("bad-value", "A key is given twice.", "Keep one of the two.");
 }
 
 /** The key is "" if the text has no `=`. */
@@ -97,7 +122,10 @@ async function readPath(path: string, terminal: Terminal): Entries {
   if (!isFolder) return readFiles([[basename(path), path]], terminal);
 
   const files = (await readdir(path, { withFileTypes: true })).filter((entry) => entry.isFile());
-  return readFiles(files.map(({ name }) => [name, join(path, name)]), terminal);
+  return readFiles(
+    files.map(({ name }) => [name, join(path, name)]),
+    terminal,
+  );
 }
 
 /** A value is its file's bytes, with any line ends and in any encoding. */

@@ -26,11 +26,19 @@ export async function withValues(line: ToolLine, terminal: Terminal): Promise<Wi
   // Helm lets --set win over a file, and the bot applies --set-string after --set.
   const own = settings.filter((setting): setting is Setting => !isRefusal(setting));
   if (flagsNamed(line, "set").length > 0 && own.some(({ flag }) => flag === "--set-string"))
-    return refuse("bad-argument", "A file's texts would win over --set here, unlike in Helm.", "Put those values into the file.");
+    return refuse(
+      "bad-argument",
+      "A file's texts would win over --set here, unlike in Helm.",
+      "Put those values into the file.",
+    );
 
   const flags = own.flatMap(({ flag, text }) => [flag, text]);
   const note = "The file's values are sent as --set. A release keeps its other values, as with --reuse-values.";
-  return { words: ["helm", ...line.words, ...flags, ...otherFlags(line, "f", "values"), ...line.tail], manifest: null, notes: [note] };
+  return {
+    words: ["helm", ...line.words, ...flags, ...otherFlags(line, "f", "values"), ...line.tail],
+    manifest: null,
+    notes: [note],
+  };
 }
 
 /** A later file wins, and replaces a list whole. */
@@ -56,7 +64,8 @@ function listSettings(value: Json, path: readonly string[]): readonly (Setting |
   const items = Array.isArray(value) ? listAt(value) : [value];
   // An index of --set keeps a list's other items, and `{}` is a list with one empty text.
   if (items.length === 0 || !(items.every(isPlain) || items.every(isText))) {
-    const hint = "It takes texts, whole numbers, booleans, null, and lists of one of these. Commit other values to Git.";
+    const hint =
+      "It takes texts, whole numbers, booleans, null, and lists of one of these. Commit other values to Git.";
     return [refuse("bad-value", `--set can't say exactly what the file has for ${key || "its values"}.`, hint)];
   }
 

@@ -15,12 +15,24 @@ const impliedFlags = ["server-side", "wait"];
 
 export const createNote = "This is applied: kubectl would refuse an object that exists, and the bot changes it.";
 
-export async function withManifests(line: ToolLine, terminal: Terminal, contextNamespace: string | null): Promise<WithFiles | Refusal> {
+export async function withManifests(
+  line: ToolLine,
+  terminal: Terminal,
+  contextNamespace: string | null,
+): Promise<WithFiles | Refusal> {
   const [verb = "", ...others] = line.words;
   if (verb === "replace")
-    return refuse("no-such-verb", "The bot replaces no object. It applies one, which keeps the fields that others set.", "If you mean that, write apply in place of replace.");
+    return refuse(
+      "no-such-verb",
+      "The bot replaces no object. It applies one, which keeps the fields that others set.",
+      "If you mean that, write apply in place of replace.",
+    );
   if (line.tail.length > 0 || (others.length > 0 && (line.tool !== null || verb === "delete")))
-    return refuse("too-many-words", `With files, ${verb} takes no names.`, "Write -f before each file, or name their folder.");
+    return refuse(
+      "too-many-words",
+      `With files, ${verb} takes no names.`,
+      "Write -f before each file, or name their folder.",
+    );
 
   const sources = await readSources(line, terminal);
   if (isRefusal(sources)) return sources;
@@ -36,7 +48,8 @@ export async function withManifests(line: ToolLine, terminal: Terminal, contextN
   if (elsewhere !== null) return elsewhere;
 
   const flags = otherFlags(line, ...fileFlags, ...impliedFlags);
-  if (verb === "delete") return asDeletion(known, flags, namespace === undefined ? (contextNamespace ?? "default") : null);
+  if (verb === "delete")
+    return asDeletion(known, flags, namespace === undefined ? (contextNamespace ?? "default") : null);
 
   const isCreate = verb === "create" && others.length === 0;
   return {
@@ -59,7 +72,11 @@ async function readSources(line: ToolLine, terminal: Terminal): Promise<readonly
   const sources: Source[] = [];
   let size = 0;
   for (const path of paths) {
-    const read = await readPath(path, { terminal, depth: isOn(line, "R", "recursive") ? "recursive" : "flat", room: maxBytes - size });
+    const read = await readPath(path, {
+      terminal,
+      depth: isOn(line, "R", "recursive") ? "recursive" : "flat",
+      room: maxBytes - size,
+    });
     if (isRefusal(read)) return read;
     sources.push(...read);
     size += read.reduce((sum, { text }) => sum + text.length, 0);
@@ -91,7 +108,11 @@ async function readPath(path: string, { terminal, depth, room }: Reading): Promi
 
   if (sources.length > 0) return sources;
   const hint = "Of a folder, only .yaml, .yml and .json files count. For its subfolders, add -R.";
-  return refuse("unreadable-file", `${path === "-" ? "The standard input" : path} has no manifest.`, path === "-" ? "" : hint);
+  return refuse(
+    "unreadable-file",
+    `${path === "-" ? "The standard input" : path} has no manifest.`,
+    path === "-" ? "" : hint,
+  );
 }
 
 function readAll(sources: readonly Source[]): readonly JsonObject[] | Refusal {
@@ -108,7 +129,11 @@ function readAll(sources: readonly Source[]): readonly JsonObject[] | Refusal {
 function checkNamespace(objects: readonly JsonObject[], namespace: string | undefined): Refusal | null {
   const other = objects.find((object) => ![namespace, ""].includes(textAt(object, "metadata", "namespace")));
   if (namespace === undefined || other === undefined) return null;
-  return refuse("bad-argument", `${targetOf(other)} is not in the namespace ${namespace}.`, "Leave -n out, or change the file.");
+  return refuse(
+    "bad-argument",
+    `${targetOf(other)} is not in the namespace ${namespace}.`,
+    "Leave -n out, or change the file.",
+  );
 }
 
 /** Without a namespace the bot would take an object of that name from any, so one is always given. */
@@ -121,5 +146,8 @@ function asDeletion(objects: readonly JsonObject[], flags: readonly string[], fa
 export async function withPatchFile(line: ToolLine, path: string, terminal: Terminal): Promise<WithFiles | Refusal> {
   const source = await readSource(path, terminal);
   if (isRefusal(source)) return source;
-  return { words: [...line.words, ...otherFlags(line, "patch-file"), "--patch", source.text, ...line.tail], manifest: null };
+  return {
+    words: [...line.words, ...otherFlags(line, "patch-file"), "--patch", source.text, ...line.tail],
+    manifest: null,
+  };
 }

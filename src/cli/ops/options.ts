@@ -6,6 +6,7 @@ export interface Options {
   readonly words: readonly string[];
   readonly reason: string | null;
   readonly waits: boolean;
+  readonly isJson: boolean;
   readonly bot: string | undefined;
 }
 
@@ -26,8 +27,17 @@ export function readOptions(argv: readonly string[]): Options {
   const noWait = takeSwitch(takeSwitch(spoken.rest, "--json").rest, "--no-wait");
   if (noWait.rest.length === 0) throw new UsageError("Name a command. To list them: countersign ops help");
 
-  const reason = [...flagged.reasons, spoken.reason].map((text) => text.trim()).filter(Boolean).join("; ");
-  return { words: [...noWait.rest, ...tail], reason: reason || null, waits: !noWait.on, bot: bot.value };
+  const reason = [...flagged.reasons, spoken.reason]
+    .map((text) => text.trim())
+    .filter(Boolean)
+    .join("; ");
+  return {
+    words: [...noWait.rest, ...tail],
+    reason: reason || null,
+    waits: !noWait.on,
+    isJson: wantsJson(argv),
+    bot: bot.value,
+  };
 }
 
 function takeReasonFlags(words: readonly string[]): { reasons: readonly string[]; rest: readonly string[] } {
@@ -50,6 +60,9 @@ function takeBecause(words: readonly string[]): { reason: string; rest: readonly
 
   const flag = words.findIndex((word, at) => at > start && /^--?[A-Za-z]\S*$|^--?[\w-]+=/.test(word));
   const end = flag === -1 ? words.length : flag;
-  const reason = words.slice(start, end).join(" ").replace(/^because(?:\s+of\b)?/i, "");
+  const reason = words
+    .slice(start, end)
+    .join(" ")
+    .replace(/^because(?:\s+of\b)?/i, "");
   return { reason, rest: words.toSpliced(start, end - start) };
 }

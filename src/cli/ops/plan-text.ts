@@ -24,7 +24,17 @@ function planLines(plan: TerminalPlan): readonly string[] {
   if (isOpen) facts.push(`Expires: ${plainTime(plan.expiresAt)}`);
   if (plan.page !== null) facts.push(`Page: ${plan.page}`);
 
-  const diff = plan.diff === "" ? [] : ["", ...plan.diff.trimEnd().split("\n").map((line) => `  ${line}`), ""];
+  const diff =
+    plan.diff === ""
+      ? []
+      : [
+          "",
+          ...plan.diff
+            .trimEnd()
+            .split("\n")
+            .map((line) => `  ${line}`),
+          "",
+        ];
   return [visible(`${plan.id}: ${plan.title}`), ...diff, ...facts.map(visible)];
 }
 
@@ -36,7 +46,8 @@ function statusLines(before: TerminalPlan | undefined, plan: TerminalPlan): read
   const gone = earlier.filter(({ name }) => !plan.votes.some((vote) => vote.name === name));
   lines.push(...gone.map(({ name }) => `The vote of ${name} no longer counts.`));
 
-  if (plan.link !== null && plan.link !== plan.page && !before?.link && !plan.isOver) lines.unshift(`Card: ${plan.link}`);
+  if (plan.link !== null && plan.link !== plan.page && !before?.link && !plan.isOver)
+    lines.unshift(`Card: ${plan.link}`);
   if (!plan.isOver && plan.says !== before?.says) lines.push(plan.says);
   if (plan.isOver && plan.state !== "done")
     lines.push(...plan.steps.map(({ object, state, says }) => `${object}: ${state}${says === "" ? "" : `, ${says}`}`));

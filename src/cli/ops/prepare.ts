@@ -19,7 +19,11 @@ export async function prepareLine(session: Session): Promise<Prepared | Outcome 
   const line = splitLine(options.words);
   const [verb = ""] = line.words;
   if (flagsNamed(line, "kubeconfig").length > 0)
-    return refuse("unknown-flag", "The bot has its own access to clusters, and takes no --kubeconfig.", "Name the cluster with --context.");
+    return refuse(
+      "unknown-flag",
+      "The bot has its own access to clusters, and takes no --kubeconfig.",
+      "Name the cluster with --context.",
+    );
 
   const context = await readContext(line, terminal.env);
   if (isRefusal(context)) return context;
@@ -35,18 +39,26 @@ export async function prepareLine(session: Session): Promise<Prepared | Outcome 
 export type WithFiles = Omit<Prepared, "context">;
 
 /** Returns null for a line that names no file. What is needed for files is loaded only here. */
-async function readLocalFiles({ terminal }: Session, line: ToolLine, namespace: string | null): Promise<WithFiles | Refusal | null> {
+async function readLocalFiles(
+  { terminal }: Session,
+  line: ToolLine,
+  namespace: string | null,
+): Promise<WithFiles | Refusal | null> {
   const [verb = "", second = ""] = line.words;
   const has = (...names: readonly string[]): boolean => flagsNamed(line, ...names).length > 0;
 
-  if (line.tool === "helm") return has("f", "values") && verb !== "list" && verb !== "ls" ? (await import("./helm-values.ts")).withValues(line, terminal) : null;
+  if (line.tool === "helm")
+    return has("f", "values") && verb !== "list" && verb !== "ls"
+      ? (await import("./helm-values.ts")).withValues(line, terminal)
+      : null;
   if (line.tool === "flux") return null;
 
   const isGenerated = second === "secret" || (/^(?:configmap|cm)$/.test(second) && has("from-file", "from-env-file"));
   if (verb === "create" && isGenerated) return (await import("./generate.ts")).generateObject(line, terminal);
 
   const patchFile = lastValue(line, "patch-file");
-  if (verb === "patch" && patchFile !== undefined) return (await import("./manifests.ts")).withPatchFile(line, patchFile, terminal);
+  if (verb === "patch" && patchFile !== undefined)
+    return (await import("./manifests.ts")).withPatchFile(line, patchFile, terminal);
 
   // For `logs`, -f means follow.
   const takesFiles = /^(?:apply|diff|create|replace|delete)$/.test(verb) || (line.tool === null && second === "apply");

@@ -5,6 +5,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { loadCredentials } from "../agent/credentials.ts";
 import { isUsageError, UsageError } from "../args.ts";
+import { isShellLine, openShell } from "../shell/index.ts";
 import { connect } from "./bot.ts";
 import { follow } from "./follow.ts";
 import { readOptions, wantsJson } from "./options.ts";
@@ -13,6 +14,7 @@ import { type Prepared, prepareLine } from "./prepare.ts";
 import { openScreen } from "./screen.ts";
 import { send } from "./send.ts";
 import { firstCall, refusedOutcome, type Session } from "./session.ts";
+import { prepareShell } from "./shell-line.ts";
 import type { Terminal } from "./terminal.ts";
 
 export async function runOps(argv: readonly string[], terminal: Terminal): Promise<number> {
@@ -21,7 +23,11 @@ export async function runOps(argv: readonly string[], terminal: Terminal): Promi
   try {
     const options = readOptions(argv);
     const credentials = loadCredentials(options.bot, terminal.env, "ops --bot");
-    outcome = await runLine({ terminal, screen, options, call: connect(credentials, terminal.wait, screen.note) });
+    const session = { terminal, screen, options, call: connect(credentials, terminal.wait, screen.note) };
+    const words = isShellLine(options.words) ? await prepareShell(session) : null;
+    if (Array.isArray(words)) return await openShell({ words, credentials, env: terminal.env });
+
+    outcome = isRefusal(words) ? refusedOutcome(words) : await runLine(session);
   } catch (error) {
     const message = errorMessage(error);
     if (isUsageError(error)) outcome = { kind: "usage", message, hint: "For help: countersign ops --help" };
@@ -48,7 +54,10 @@ async function sendPrepared(session: Session, line: Prepared): Promise<Outcome> 
   const answer = await send(session, line);
   const isTaken = answer.kind === "plan" || answer.kind === "text";
   const kept = await line.afterSend?.(isTaken ? "taken" : "not-taken");
-  const withKept = (outcome: Outcome): Outcome => ({ ...outcome, hint: [outcome.hint, kept].filter(Boolean).join("\n") });
+  const withKept = (outcome: Outcome): Outcome => ({
+    ...outcome,
+    hint: [outcome.hint, kept].filter(Boolean).join("\n"),
+  });
   if (answer.kind === "unconfirmed") {
     const message = `It is not known whether this became a request. ${answer.message}`;
     return withKept({ kind: "unknown", message, hint: "Look for it in Slack before you send it again." });
@@ -60,7 +69,8 @@ async function sendPrepared(session: Session, line: Prepared): Promise<Outcome> 
 }
 
 async function followNew(session: Session, { plan, isJoined }: PlanAnswer): Promise<Outcome> {
-  if (isJoined && plan.isOver) session.screen.note("The same change was turned down within the last hour, so nobody is asked again.");
+  if (isJoined && plan.isOver)
+    session.screen.note("The same change was turned down within the last hour, so nobody is asked again.");
   else if (isJoined) session.screen.note("The same change is requested already. This follows that request.");
 
   return withOutput(session, await follow(session, plan, isJoined ? "joined" : "own"));
@@ -72,7 +82,8 @@ async function withOutput(session: Session, outcome: Outcome): Promise<Outcome> 
   if (!plan?.hasOutput || !["done", "failed"].includes(outcome.kind)) return outcome;
 
   const answer = await send(session, { words: ["output", plan.id], manifest: null, context: null });
-  if (answer.kind !== "text") return { ...outcome, hint: `Its output is in Slack. ${"message" in answer ? answer.message : ""}` };
+  if (answer.kind !== "text")
+    return { ...outcome, hint: `Its output is in Slack. ${"message" in answer ? answer.message : ""}` };
 
   for (const note of answer.notes) session.screen.note(note);
   return { ...outcome, answer: answer.text };
@@ -80,7 +91,8 @@ async function withOutput(session: Session, outcome: Outcome): Promise<Outcome> 
 
 async function runOnRequest(session: Session, verb: string, [id, ...others]: readonly string[]): Promise<Outcome> {
   const { call, options } = session;
-  if (id === undefined || others.length > 0) throw new UsageError(`${verb} takes the id of one request, such as r-4k7m2qx.`);
+  if (id === undefined || others.length > 0)
+    throw new UsageError(`${verb} takes the id of one request, such as r-4k7m2qx.`);
 
   if (verb === "cancel") {
     const { answer, wasLost } = await call("countersign/withdraw", { id, reason: options.reason }, firstCall(session));

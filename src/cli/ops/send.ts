@@ -17,7 +17,8 @@ export async function send(session: Session, line: Line): Promise<TerminalAnswer
   const { call, options, screen } = session;
   const patience = firstCall(session);
   const key = randomUUID();
-  if (patience.stop.aborted) return { kind: "no-answer", message: "Nothing was sent.", isTemporary: false, isLost: false };
+  if (patience.stop.aborted)
+    return { kind: "no-answer", message: "Nothing was sent.", isTemporary: false, isLost: false };
 
   // Only the answer tells which request to withdraw, so Ctrl-C does not hang up at once.
   const hangUp = new AbortController();

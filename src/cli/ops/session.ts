@@ -45,7 +45,10 @@ export function refusedOutcome(answer: TerminalAnswer | NoAnswer | Refusal): Out
     case "no-answer":
       return { kind: "refused", message: answer.message };
     default:
-      return { kind: "unknown", message: `The bot gave an answer of the kind “${answer.kind}”, which makes no sense here.` };
+      return {
+        kind: "unknown",
+        message: `The bot gave an answer of the kind “${answer.kind}”, which makes no sense here.`,
+      };
   }
 }
 

@@ -62,4 +62,9 @@ export type TerminalAnswer =
   | PlanAnswer
   | RefusedAnswer
   | { readonly kind: "text"; readonly text: string; readonly notes: readonly string[] }
-  | { readonly kind: "object"; readonly cluster: string; readonly object: JsonObject; readonly notes: readonly string[] };
+  | {
+      readonly kind: "object";
+      readonly cluster: string;
+      readonly object: JsonObject;
+      readonly notes: readonly string[];
+    };

@@ -1,9 +1,9 @@
 // Renders who asks and why, and what was looked up about the target, for a request's card and its vote form.
 
-import { mayBeTerminal } from "../../core/records/agent-names.ts";
 import { requesterText, sentence, ticketSpan } from "../../changes/render/request.ts";
 import { answerAgeText } from "../../changes/render/votes.ts";
 import { bold, type Piece, person, type Text, time } from "../../core/messages/message.ts";
+import { mayBeTerminal } from "../../core/records/agent-names.ts";
 import { isOldHealthLine } from "../../core/records/old-sentences.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { IncidentBrief, Lookups } from "../../core/records/request-context.ts";

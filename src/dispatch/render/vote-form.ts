@@ -1,6 +1,5 @@
 // Renders the body of the vote form from the stored request: the harms, who, why and what, then the details.
 
-import { clientLabel } from "../../core/records/agent-names.ts";
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import { formatApprovalDemands } from "../../approvals/quorum/format-demands.ts";
 import { undoText } from "../../changes/render/request.ts";
@@ -8,6 +7,7 @@ import { riskParts } from "../../changes/render/risks.ts";
 import { voteParts } from "../../changes/render/votes.ts";
 import { changeView } from "../../changes/view.ts";
 import { bold, code, type Message, message, type Piece } from "../../core/messages/message.ts";
+import { clientLabel } from "../../core/records/agent-names.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { counted } from "../../core/text/plural.ts";

@@ -1,6 +1,5 @@
 // Renders App Home: what is broken, what waits for the person, and their targets, requests and access.
 
-import { mayBeTerminal, terminalTitle } from "../../core/records/agent-names.ts";
 import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { grantParts } from "../../changes/render/grant.ts";
@@ -23,6 +22,7 @@ import {
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
 import { toPolicyRequester } from "../../core/policy/question.ts";
+import { mayBeTerminal, terminalTitle } from "../../core/records/agent-names.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { isSqlRead } from "../../core/records/sql.ts";

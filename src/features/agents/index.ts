@@ -22,7 +22,8 @@ export const agentsFeature: Feature = {
       lacksScope,
       verbs,
       agentService: makeAgentService(handling, access),
-      answerTerminal: async (...call) => (await import("./terminal/methods.ts")).answerTerminal(handling, access, ...call),
+      answerTerminal: async (...call) =>
+        (await import("./terminal/methods.ts")).answerTerminal(handling, access, ...call),
       newId: () => randomBytes(8).toString("hex"),
       maxBodyBytes: bodyLimit(config.limits.manifestBytes),
       baseUrl: () => {

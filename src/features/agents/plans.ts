@@ -5,15 +5,15 @@ import { diffAttachment, formatState, plannedStartText } from "../../changes/ren
 import { backoffMs } from "../../core/async/backoff.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { digestOf } from "../../core/json/digest.ts";
-import { execVerb } from "../../core/policy/pod-commands.ts";
-import { sqlVerb } from "../../core/records/sql.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
 import { isHuman, type Person } from "../../core/person.ts";
+import { execVerb } from "../../core/policy/pod-commands.ts";
 import type { PlanView, Wait } from "../../core/ports/agents.ts";
 import type { Agent } from "../../core/records/agent.ts";
 import { isHttpCall } from "../../core/records/http-call.ts";
 import { findRunbookChange, planRemarks } from "../../core/records/plan.ts";
 import { activeVotes, awaitsFollowUp, isOver, type Request } from "../../core/records/request.ts";
+import { sqlVerb } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
 import { verdictTextFor } from "../../dispatch/api/history.ts";

@@ -22,7 +22,7 @@ export const forTerminal = (deps: Spelling, sentence: string): string =>
 /** People copy the result into a shell, and a name in it may be a stranger's, so each word is quoted for that. */
 export function spellCommand({ verbs, config }: Spelling, command: string): string {
   const words = worksInTerminal(command, verbs) ? toWords(escapedText(command), verbs) : null;
-  if (words === null) return `\`/${config.slack.command} ${command}\``;
+  if (words === null) return `\`${config.command} ${command}\``;
 
   const quoted = words.map((word) => (word === "because" ? word : formatShellWord(word, 1)));
   return `\`countersign ops ${quoted.join(" ")}\``;

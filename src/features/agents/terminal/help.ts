@@ -19,7 +19,7 @@ export function helpText({ verbs, systems, config }: Deps, topic: readonly strin
     ...list("read"),
     "\nChanges, as far as the policy permits them:",
     ...list("change"),
-    `\nFor one of them: countersign ops help VERB. All others need Slack: /${config.slack.command} help`,
+    `\nFor one of them: countersign ops help VERB. All others need Slack: ${config.command} help`,
   ].join("\n");
 }
 

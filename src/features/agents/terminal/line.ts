@@ -63,7 +63,8 @@ function readGenerator({ verbs }: Deps, { words }: Line): ReadLine | Refusal | n
   const { command, manifest, note } = generated;
   const parsed = parse(escapedText(command), verbs);
   if (isRefusal(parsed) || parsed.leftOutFlags === undefined) return { command, parsed, manifest, notes: [note] };
-  const hint = "Let kubectl write the manifest: add --dry-run=client -o yaml, and pipe it to: countersign ops apply -f -";
+  const hint =
+    "Let kubectl write the manifest: add --dry-run=client -o yaml, and pipe it to: countersign ops apply -f -";
   return refuse("unknown-flag", `The bot can't take ${parsed.leftOutFlags}.`, hint);
 }
 

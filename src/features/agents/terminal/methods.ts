@@ -62,6 +62,7 @@ async function callMethod(session: Session, message: Json): Outcome {
 }
 
 function refuseUnknownCall(): Refusal {
-  const hint = "A line has at most 1,000 words. If yours is shorter, install the version of countersign that the bot runs.";
+  const hint =
+    "A line has at most 1,000 words. If yours is shorter, install the version of countersign that the bot runs.";
   return refuse("bad-argument", "The bot can't read this call.", hint);
 }

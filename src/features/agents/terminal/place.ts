@@ -18,7 +18,11 @@ interface Facts {
   readonly isChange: boolean;
 }
 
-export function placeLine(parsed: Parsed, context: LocalContext | null, { clusters, isChange }: Facts): Placed | Refusal {
+export function placeLine(
+  parsed: Parsed,
+  context: LocalContext | null,
+  { clusters, isChange }: Facts,
+): Placed | Refusal {
   const isFullName = parsed.typed.target?.includes(":") === true;
   if (context === null || isFullName) return { withPlace: (same) => same, notes: [] };
 
@@ -33,7 +37,10 @@ export function placeLine(parsed: Parsed, context: LocalContext | null, { cluste
 
   const place: Place = {};
   const notes: string[] = [];
-  if (isUnknown) notes.push(`The bot has no cluster named “${context.name}”, like your current context. It has ${clusters.join(", ")}.`);
+  if (isUnknown)
+    notes.push(
+      `The bot has no cluster named “${context.name}”, like your current context. It has ${clusters.join(", ")}.`,
+    );
   else if (named === undefined) place.cluster = context.name;
 
   const lacksNamespace = (parsed.namespace ?? parsed.typed.namespace ?? parsed.typed.allNamespaces) === undefined;

@@ -18,7 +18,12 @@ export async function findPlan(session: Session, query: PlanQuery): Promise<Plan
 
   const { commandDeps, person, signal } = session;
   const { id, seen } = query;
-  const plan = await getAgentPlan(commandDeps, person, id, seen === undefined ? undefined : { ms: waitMs, signal, seen });
+  const plan = await getAgentPlan(
+    commandDeps,
+    person,
+    id,
+    seen === undefined ? undefined : { ms: waitMs, signal, seen },
+  );
   return isRefusal(plan) ? plan : planAnswer(commandDeps.deps, plan);
 }
 

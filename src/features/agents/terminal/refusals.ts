@@ -26,7 +26,12 @@ export function checkUsable(parsed: Parsed, manifest: string | null): Refusal | 
 
   const takesManifest = Object.values(action.params).some(({ place }) => place === "document");
   if (takesManifest === (manifest !== null)) return null;
-  if (takesManifest) return refuse("missing-argument", `${action.name} needs a manifest.`, "Add -f FILE, or -f - for the standard input.");
+  if (takesManifest)
+    return refuse(
+      "missing-argument",
+      `${action.name} needs a manifest.`,
+      "Add -f FILE, or -f - for the standard input.",
+    );
   return refuse("bad-argument", `${action.name} takes no file.`, "Leave -f out.");
 }
 

@@ -59,12 +59,19 @@ function pieceLines(deps: Spelling, piece: Piece): readonly string[] {
       return [`${piece.by}: “${piece.text}”`];
     case "table":
       return alignColumns(
-        [piece.columns, ...piece.rows].map((row) => (piece.programOrder?.map((at) => row[at] ?? "") ?? row).map(visible)),
+        [piece.columns, ...piece.rows].map((row) =>
+          (piece.programOrder?.map((at) => row[at] ?? "") ?? row).map(visible),
+        ),
       );
     case "details":
-      return piece.parts.length === 0 ? [] : [`${piece.title}:`, ...piece.parts.flatMap((part) => pieceLines(deps, part))];
+      return piece.parts.length === 0
+        ? []
+        : [`${piece.title}:`, ...piece.parts.flatMap((part) => pieceLines(deps, part))];
     case "steps":
-      return [piece.title, ...piece.steps.map(({ label, status, detail = [] }) => `[${status}] ${label} ${line(detail)}`)];
+      return [
+        piece.title,
+        ...piece.steps.map(({ label, status, detail = [] }) => `[${status}] ${label} ${line(detail)}`),
+      ];
     case "progress":
       return [`${piece.label} (${piece.done} of ${piece.total})`];
     case "buttons":
@@ -81,7 +88,8 @@ function pieceLines(deps: Spelling, piece: Piece): readonly string[] {
 }
 
 function sentenceText(deps: Spelling, text: Text): string {
-  const isOwnCommand = (span: Text[number]) => typeof span !== "string" && span.kind === "code" && span.text.startsWith("/ops ");
+  const isOwnCommand = (span: Text[number]) =>
+    typeof span !== "string" && span.kind === "code" && span.text.startsWith("/ops ");
   const marked = text.map((span) => (isOwnCommand(span) ? `\`${plainText([span])}\`` : span));
   return forTerminal(deps, plainText(marked));
 }
