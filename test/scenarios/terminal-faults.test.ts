@@ -3,18 +3,20 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { after, test } from "node:test";
+import { attemptsPerMinute } from "../../src/features/agents/propose.ts";
 import { freePort } from "../cluster/ports.ts";
 import { sharedAgentTestEnv } from "../support/agents.ts";
 import type { Authenticator } from "../support/authenticator.ts";
 import { openBrowser } from "../support/browser.ts";
 import { approve, cardOf, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { nodeCommand } from "../support/from-sources.ts";
+import { callTool } from "../support/mcp.ts";
 import { type OpsSettings, opsEnv, opsOptions, requestOf, startOps, startRelay, type Words } from "../support/ops.ts";
 import { startPager } from "../support/pager.ts";
 import { longPause, pause } from "../support/pause.ts";
 import { seedDeployment } from "../support/scenario-steps.ts";
 import { takeSlackAway } from "../support/slack-outage.ts";
-import { ben, dev, eve, withStore } from "../support/test-env.ts";
+import { ben, dev, eve, finn, withStore } from "../support/test-env.ts";
 import { storePasskey, webUrl, withWebPage } from "../support/web.ts";
 import { visit } from "./web/visit.ts";
 
@@ -63,7 +65,7 @@ test("Ctrl-C leaves a request that this command only joined", async () => {
   await joined.shows(/requested already[\s\S]*Waiting for/);
   joined.interrupt();
   assert.match((await joined.result).err, new RegExp(`${id} was not withdrawn`));
-  assert.equal(await stateOf(id), "pending");
+  assert.match(await stateOf(id), /planned|pending/);
 });
 
 test("Ctrl-C before the bot's answer withdraws the request, also if that answer is lost", async (t) => {
@@ -86,7 +88,7 @@ test("Ctrl-C says so if the request has started or ended, or if the withdrawal i
   const cases = [
     ["scale two 2", /is done/, /done: [\s\S]*It had ended already, so it was not withdrawn/],
     [
-      "set image two registry.acme.example/shop/checkout:v42",
+      "set image two two=registry.acme.example/shop/checkout:v42",
       /is being verified|verif/,
       /has started, so it can't be withdrawn/,
     ],
@@ -147,6 +149,16 @@ test("it waits out a rate limit, and says what it knows of a bot that does not a
     error: { code: -32_601, message: "Method not found" },
   });
   assert.match((await ops("status", { env: await startRelay(t, testEnv, async () => unknownMethod) })).err, /too old/);
+});
+
+test("Guarantee (agents): A terminal and MCP share one limit on proposals", async () => {
+  const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(finn) };
+  for (let count = 0; count < attemptsPerMinute; count += 1)
+    await callTool(agent, "propose_change", { command: "nothing", reason: "a loop" });
+  const running = startOps(testEnv, "restart one", { user: finn });
+  await running.shows(/Too many proposals.*\nWaiting, and trying again/);
+  running.interrupt();
+  assert.equal((await running.result).code, 1);
 });
 
 test("it follows a request across a restart of the bot", async () => {

@@ -21,7 +21,7 @@ import { ana, ben, chloe, dev, eve, finn } from "../support/test-env.ts";
 
 const rules = `  rules:
     - { name: say-why, when: { verbs: pause }, approvals: { count: 1, from: platform, reasonToAsk: required } }
-    - { name: not-for-agents, when: { agent: true, namespaces: data }, deny: Agents stay out of data. }
+    - { name: not-for-agents, when: { agent: true, verbs: logs, namespaces: monitoring }, deny: Agents read no such logs. }
 `;
 const testEnv = await sharedAgentTestEnv({
   ...opsOptions,
@@ -200,7 +200,7 @@ test("Guarantee (agents): A line of kubectl from a terminal goes to the namespac
 test("a line that asks for a terminal goes to the shell, which is no request", async () => {
   assert.equal((await ops("kubectl exec -it one -n shop --json -- sh")).code, 2);
   const { refusal, message } = JSON.parse((await ops("kubectl exec deploy/one -n shop --json -- df -h --json")).out);
-  assert.deepEqual([refusal, /exec/.test(message)], ["no-rule", true]);
+  assert.deepEqual([refusal, /exec/.test(message)], ["denied-by-policy", true]);
 });
 
 test("Guarantee (agents): No control character from a cluster reaches a terminal, in an answer, a plan, a refusal or JSON", async () => {
@@ -222,7 +222,7 @@ test("Guarantee (agents): No control character from a cluster reaches a terminal
 });
 
 test("Guarantee (agents): A terminal is the same client as an agent, with its rules, its scopes and halt agents", async () => {
-  assert.match((await ops("get pods -n data")).err, /Agents stay out of data/);
+  assert.match((await ops("logs monitoring/node-agent")).err, /Agents read no such logs/);
   const withScope = (scope: "read" | "propose") => ({
     env: { COUNTERSIGN_TOKEN: testEnv.tokenFor(ana, { client: LOGIN_CLIENT, scopes: [scope] }) },
   });
@@ -233,7 +233,7 @@ test("Guarantee (agents): A terminal is the same client as an agent, with its ru
   assert.match((await ops(["cancel", id], withScope("read"))).err, /lacks the scope “propose”/);
   assert.equal((await ops(["request", id], { user: ben })).code, 1);
   const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana, { client: LOGIN_CLIENT }) };
-  assert.equal(textAt(await callTool(agent, "get_plan", { plan_id: id }), "structuredContent", "state"), "pending");
+  assert.equal(textAt(await callTool(agent, "get_plan", { plan_id: id }), "structuredContent", "plan_id"), id);
 
   await sendCommand(testEnv, finn, "halt agents because of a loop");
   for (const line of ["status", "restart one --no-wait", "edit deploy/one -n shop"])

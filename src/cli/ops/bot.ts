@@ -14,6 +14,8 @@ export interface NoAnswer {
   readonly isTemporary: boolean;
   /** The bot may have acted on the call. */
   readonly isLost: boolean;
+  /** No connection was made. */
+  readonly isUnreached?: boolean;
 }
 
 export interface Patience {
@@ -36,30 +38,44 @@ export type Call = <Method extends keyof TerminalMethods>(
 
 const pauseMs = { refused: 5_000, "no-answer": 2_000 };
 
-export function connect(credentials: Credentials, wait: Terminal["wait"], say: (text: string) => void): Call {
-  return async (method, params, { ms, stop, abort, isFirstCall }) => {
+interface Connection {
+  readonly credentials: Credentials;
+  readonly wait: Terminal["wait"];
+  readonly say: (text: string) => void;
+}
+
+export function connect(connection: Connection): Call {
+  return (method, params, patience) => {
     const message = { jsonrpc: "2.0", id: 1, method, params: JSON.parse(JSON.stringify(params)) };
-    let wasLost = false;
-    let said: string | null = null;
-
-    for (let waitedMs = 0; ; ) {
-      const answer = await callOnce(credentials, message, abort);
-      wasLost ||= answer.kind === "no-answer" && answer.isLost;
-      if (!("isTemporary" in answer)) return { answer, wasLost };
-
-      const isOutOfReach = isFirstCall && waitedMs === 0 && answer.kind === "no-answer" && answer.isUnreached;
-      if (!answer.isTemporary || isOutOfReach || waitedMs >= ms || stop.aborted) return { answer, wasLost };
-
-      if (said !== answer.kind) say(`${answer.message}\nWaiting, and trying again.`);
-      said = answer.kind;
-      await wait(pauseMs[answer.kind], stop);
-      waitedMs += pauseMs[answer.kind];
-      if (stop.aborted) return { answer, wasLost };
-    }
+    return callPatiently(connection, message, patience);
   };
 }
 
-type Failure = NoAnswer & { readonly isUnreached?: boolean };
+async function callPatiently(
+  { credentials, wait, say }: Connection,
+  message: JsonObject,
+  { ms, stop, abort, isFirstCall }: Patience,
+): ReturnType<Call> {
+  let wasLost = false;
+  let said: string | null = null;
+
+  for (let waitedMs = 0; ; ) {
+    const answer = await callOnce(credentials, message, abort);
+    wasLost ||= answer.kind === "no-answer" && answer.isLost;
+    if (!("isTemporary" in answer)) return { answer, wasLost };
+
+    const isOutOfReach =
+      isFirstCall === true && waitedMs === 0 && answer.kind === "no-answer" && answer.isUnreached === true;
+    const givesUp = !answer.isTemporary || isOutOfReach || waitedMs >= ms;
+    if (givesUp || stop.aborted) return { answer, wasLost };
+
+    if (said !== answer.kind) say(`${answer.message}\nWaiting, and trying again.`);
+    said = answer.kind;
+    await wait(pauseMs[answer.kind], stop);
+    waitedMs += pauseMs[answer.kind];
+    if (stop.aborted) return { answer, wasLost };
+  }
+}
 
 /** These come before anything is sent. After any other error, the call may have arrived. */
 const notConnected = /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$|CERT|^UNABLE_TO_VERIFY/;
@@ -68,7 +84,7 @@ async function callOnce(
   credentials: Credentials,
   message: JsonObject,
   signal: AbortSignal,
-): Promise<TerminalAnswer | Failure> {
+): Promise<TerminalAnswer | NoAnswer> {
   let isSending = false;
   const post = async (credential: Credential): Promise<BotResponse> => {
     isSending = true;
@@ -90,7 +106,7 @@ async function callOnce(
   }
 }
 
-function readResponse(response: BotResponse, credential: Credential): TerminalAnswer | Failure {
+function readResponse(response: BotResponse, credential: Credential): TerminalAnswer | NoAnswer {
   const { status, text } = response;
   const body = parseJsonBody(text);
   const result = at(body, "result");

@@ -15,21 +15,18 @@ interface Following extends Session {
 /** `own` was created by this run. Somebody may still wait for a `joined` one, so Ctrl-C leaves it. */
 export async function follow(session: Session, first: TerminalPlan, whose: "own" | "joined"): Promise<Outcome> {
   const following = startFollowing(session);
-  const patience = whileWaiting(session);
+  const interrupt = session.terminal.catchInterrupt();
   let plan = following.see(first);
 
   while (!plan.isOver || plan.nextPlan !== null) {
-    if (plan.nextPlan === null && patience.stop.aborted) return stopFollowing(following, plan, whose);
-    if (plan.nextPlan === null && !session.options.waits) break;
+    const { id, progress = "", nextPlan } = plan;
+    if (interrupt.aborted) return stopFollowing(following, nextPlan ?? id, whose);
+    if (nextPlan === null && !session.options.waits) break;
 
-    const query = plan.nextPlan === null ? { id: plan.id, seen: plan.progress ?? "" } : { id: plan.nextPlan };
-    const { answer } = await session.call(
-      "countersign/plan",
-      query,
-      patience.stop.aborted ? afterInterrupt() : patience,
-    );
+    const query = nextPlan === null ? { id, seen: progress } : { id: nextPlan };
+    const { answer } = await session.call("countersign/plan", query, whileWaiting(session));
     if (answer.kind === "plan") plan = following.see(answer.plan);
-    else if (!patience.stop.aborted || plan.nextPlan !== null) return lostTrack(following, query.id, answer);
+    else if (!interrupt.aborted) return lostTrack(following, query.id, answer);
   }
   return planOutcome(following.plans(), plan);
 }
@@ -51,7 +48,7 @@ function startFollowing(session: Session): Following {
   };
 }
 
-async function stopFollowing(following: Following, { id }: TerminalPlan, whose: "own" | "joined"): Promise<Outcome> {
+async function stopFollowing(following: Following, id: string, whose: "own" | "joined"): Promise<Outcome> {
   const { call, see, plans } = following;
   if (whose === "joined") {
     const message = `${id} was not withdrawn, since this command did not request it.`;
@@ -69,7 +66,7 @@ async function stopFollowing(following: Following, { id }: TerminalPlan, whose: 
   // The bot refuses for a request that has started or ended, and only the request tells which.
   const now = answer.kind === "refused" ? (await call("countersign/plan", { id }, afterInterrupt())).answer : answer;
   const plan = now.kind === "plan" ? see(now.plan) : null;
-  if (plan?.isOver && plan.nextPlan !== null) return stopFollowing(following, { ...plan, id: plan.nextPlan }, whose);
+  if (plan?.isOver && plan.nextPlan !== null) return stopFollowing(following, plan.nextPlan, whose);
   if (plan?.isOver) return { ...planOutcome(plans(), plan), hint: "It had ended already, so it was not withdrawn." };
 
   if (plan !== null && !["planned", "pending", "approved"].includes(plan.state))

@@ -20,43 +20,55 @@ export async function withManifests(
   terminal: Terminal,
   contextNamespace: string | null,
 ): Promise<WithFiles | Refusal> {
-  const [verb = "", ...others] = line.words;
+  const [verb = "", second] = line.words;
+  const sources = checkWords(line) ?? (await readSources(line, terminal));
+  if (isRefusal(sources)) return sources;
+
+  const namespace = lastValue(line, "n", "namespace");
+  const flags = otherFlags(line, ...fileFlags, ...impliedFlags);
+  if (verb === "delete") {
+    const objects = readAll(sources);
+    if (isRefusal(objects)) return objects;
+    const fallback = namespace === undefined ? (contextNamespace ?? "default") : null;
+    return checkNamespace(objects, namespace) ?? asDeletion(objects, flags, fallback);
+  }
+
+  const isCreate = verb === "create" && second === undefined;
+  return (
+    checkSources(sources, namespace) ?? {
+      words: [...(isCreate ? ["apply"] : line.words), ...flags],
+      manifest: sources.map(({ text }) => text.replace(/(?<!\n)$/, "\n")).join("---\n"),
+      notes: isCreate ? [createNote] : [],
+    }
+  );
+}
+
+function checkWords({ tool, words: [verb, ...others], tail }: ToolLine): Refusal | null {
   if (verb === "replace")
     return refuse(
       "no-such-verb",
       "The bot replaces no object. It applies one, which keeps the fields that others set.",
       "If you mean that, write apply in place of replace.",
     );
-  if (line.tail.length > 0 || (others.length > 0 && (line.tool !== null || verb === "delete")))
-    return refuse(
-      "too-many-words",
-      `With files, ${verb} takes no names.`,
-      "Write -f before each file, or name their folder.",
-    );
 
-  const sources = await readSources(line, terminal);
-  if (isRefusal(sources)) return sources;
+  // Some of the bot's own verbs have two words.
+  const hasNames = others.length > 0 && (tool !== null || verb === "delete");
+  if (!hasNames && tail.length === 0) return null;
+  return refuse(
+    "too-many-words",
+    `With files, ${verb} takes no names.`,
+    "Write -f before each file, or name their folder.",
+  );
+}
 
-  // The bot also takes the documents of outside systems, and explains a single file's mistakes itself.
-  const namespace = lastValue(line, "n", "namespace");
-  const isStrict = verb === "delete" || sources.length > 1;
-  const objects = isStrict || namespace !== undefined ? readAll(sources) : [];
-  if (isRefusal(objects) && isStrict) return objects;
+/** Among several files, a mistake is named with its file. A single one may be for an outside system, so the bot judges it. */
+function checkSources(sources: readonly Source[], namespace: string | undefined): Refusal | null {
+  const isSingle = sources.length === 1;
+  if (isSingle && namespace === undefined) return null;
 
-  const known = isRefusal(objects) ? [] : objects;
-  const elsewhere = checkNamespace(known, namespace);
-  if (elsewhere !== null) return elsewhere;
-
-  const flags = otherFlags(line, ...fileFlags, ...impliedFlags);
-  if (verb === "delete")
-    return asDeletion(known, flags, namespace === undefined ? (contextNamespace ?? "default") : null);
-
-  const isCreate = verb === "create" && others.length === 0;
-  return {
-    words: [...(isCreate ? ["apply"] : line.words), ...flags],
-    manifest: sources.map(({ text }) => text.replace(/(?<!\n)$/, "\n")).join("---\n"),
-    notes: isCreate ? [createNote] : [],
-  };
+  const objects = readAll(sources);
+  if (!isRefusal(objects)) return checkNamespace(objects, namespace);
+  return isSingle ? null : objects;
 }
 
 async function readSources(line: ToolLine, terminal: Terminal): Promise<readonly Source[] | Refusal> {

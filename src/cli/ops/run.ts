@@ -23,7 +23,12 @@ export async function runOps(argv: readonly string[], terminal: Terminal): Promi
   try {
     const options = readOptions(argv);
     const credentials = loadCredentials(options.bot, terminal.env, "ops --bot");
-    const session = { terminal, screen, options, call: connect(credentials, terminal.wait, screen.note) };
+    const session = {
+      terminal,
+      screen,
+      options,
+      call: connect({ credentials, wait: terminal.wait, say: screen.note }),
+    };
     const words = isShellLine(options.words) ? await prepareShell(session) : null;
     if (Array.isArray(words)) return await openShell({ words, credentials, env: terminal.env });
 

@@ -1,6 +1,6 @@
 // Words a refusal for a person at a terminal. The usual hints for agents name MCP's tools.
 
-import type { RefusedAnswer } from "../../../core/ports/terminal.ts";
+import type { RefusedAnswer, TerminalLine } from "../../../core/ports/terminal.ts";
 import { detailOf, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import type { Parsed } from "../../../dispatch/api/arguments.ts";
@@ -9,13 +9,16 @@ import { forTerminal, isForTerminal, type Spelling, spellCommand } from "./comma
 import { withoutEntities } from "./words.ts";
 
 /** The agents' own checks follow, and refuse the same. */
-export function checkUsable(parsed: Parsed, manifest: string | null): Refusal | null {
+export function checkUsable(
+  parsed: Parsed,
+  { manifest, reason }: Pick<TerminalLine, "manifest" | "reason">,
+): Refusal | null {
   const { action } = parsed;
   if (!isForTerminal(action))
     return refuse(
       "not-for-agents",
       `${action.name} does not work from a terminal, since any program there could send it.`,
-      `Type it in Slack: \`/ops ${wholeText(parsed)}\``,
+      `Type it in Slack: \`/ops ${wholeText({ ...parsed, reason })}\``,
     );
   if (parsed.dryRun)
     return refuse(

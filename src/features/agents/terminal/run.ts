@@ -84,7 +84,8 @@ async function prepare(
 
   const clusters = deps.clusters.all().map(({ name }) => name);
   const isChange = (purpose ?? parsed.action.kind) === "change";
-  const placed = checkUsable(parsed, read.manifest) ?? placeLine(parsed, line.context, { clusters, isChange });
+  const unusable = checkUsable(parsed, { manifest: read.manifest, reason: line.reason });
+  const placed = unusable ?? placeLine(parsed, line.context, { clusters, isChange });
   if (isRefusal(placed)) return placed;
 
   const notes = [...read.notes, ...placed.notes].map((note) => forTerminal(deps, redact(note)));

@@ -35,7 +35,9 @@ function spellWord(word: string): string | null {
     const read = tokenize(plainText(escapedText(spelling)));
     return !isRefusal(read) && read.length === 1 && read[0] === word;
   };
-  return [word, `"${word}"`, `'${word}'`].find(isExact) ?? null;
+  // Around a query, the parser takes quotes off only if there is none of that kind inside.
+  const quoted = ['"', "'"].filter((quote) => !word.includes(quote)).map((quote) => quote + word + quote);
+  return [word, ...quoted].find(isExact) ?? null;
 }
 
 /** The reverse of `escapedText`. */
