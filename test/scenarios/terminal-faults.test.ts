@@ -14,7 +14,7 @@ import { callTool } from "../support/mcp.ts";
 import { type OpsSettings, opsEnv, opsOptions, requestOf, startOps, startRelay, type Words } from "../support/ops.ts";
 import { startPager } from "../support/pager.ts";
 import { longPause, pause } from "../support/pause.ts";
-import { seedDeployment } from "../support/scenario-steps.ts";
+import { faultOnce, isWriteTo, seedDeployment } from "../support/scenario-steps.ts";
 import { takeSlackAway } from "../support/slack-outage.ts";
 import { ben, dev, eve, finn, withStore } from "../support/test-env.ts";
 import { storePasskey, webUrl, withWebPage } from "../support/web.ts";
@@ -82,31 +82,38 @@ test("Ctrl-C before the bot's answer withdraws the request, also if that answer 
   }
 });
 
-test("Ctrl-C says so if the request has started or ended, or if the withdrawal is not confirmed", async (t) => {
-  const isPoll = (method: string, running: { isStopped: boolean }) =>
-    method === "countersign/plan" && !running.isStopped;
-  const cases = [
-    ["scale two 2", /is done/, /done: [\s\S]*It had ended already, so it was not withdrawn/],
-    [
-      "set image two two=registry.acme.example/shop/checkout:v42",
-      /is being verified|verif/,
-      /has started, so it can't be withdrawn/,
-    ],
-  ] as const;
-  for (const [line, cardSays, says] of cases) {
-    const state = { isStopped: false };
-    const env = await startRelay(t, testEnv, (method, pass) =>
-      isPoll(method, state) ? new Promise(() => undefined) : pass(),
-    );
-    const running = startOps(testEnv, line, { env, user: dev });
-    const card = await cardOf(testEnv, await requestOf(running));
-    await approve(testEnv, ben, card);
-    await waitForCardText(testEnv, card, cardSays);
-    state.isStopped = true;
-    running.interrupt();
-    assert.match((await running.result).all, says);
-  }
+test("Ctrl-C says so if the request has started, and it goes on", async () => {
+  const [arrived, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  faultOnce(testEnv.cluster, isWriteTo("two"), { heldUntil: released.promise }, arrived.resolve);
+  const running = startOps(testEnv, "scale two 3", { user: dev });
+  const id = await requestOf(running);
+  await approve(testEnv, ben, await cardOf(testEnv, id));
+  await arrived.promise;
 
+  running.interrupt();
+  const { err } = await running.result;
+  released.resolve();
+  assert.match(err, /has started, so it can't be withdrawn/);
+  assert.equal((await ops(["wait", id], { user: dev })).code, 0);
+});
+
+test("Ctrl-C says so if the request has ended unseen", async (t) => {
+  const isWithdrawn = Promise.withResolvers<void>();
+  const env = await startRelay(t, testEnv, async (method, pass) => {
+    if (method === "countersign/withdraw") isWithdrawn.resolve();
+    if (method === "countersign/plan") await isWithdrawn.promise;
+    return pass();
+  });
+  const running = startOps(testEnv, "scale two 2", { env, user: dev });
+  const card = await cardOf(testEnv, await requestOf(running));
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done/);
+
+  running.interrupt();
+  assert.match((await running.result).all, /done: [\s\S]*It had ended already, so it was not withdrawn/);
+});
+
+test("Ctrl-C says so if the withdrawal is not confirmed", async (t) => {
   const env = await startRelay(t, testEnv, async (method, pass) => (method === "countersign/withdraw" ? null : pass()));
   const running = startOps(testEnv, "scale one 5", { env, user: dev });
   await running.shows(/Waiting for/);

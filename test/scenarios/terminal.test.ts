@@ -16,7 +16,7 @@ import {
   type Words,
   writeFiles,
 } from "../support/ops.ts";
-import { seedDeployment } from "../support/scenario-steps.ts";
+import { seedDeployment, waitForRecord } from "../support/scenario-steps.ts";
 import { ana, ben, chloe, dev, eve, finn } from "../support/test-env.ts";
 
 const rules = `  rules:
@@ -235,7 +235,8 @@ test("Guarantee (agents): A terminal is the same client as an agent, with its ru
   const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana, { client: LOGIN_CLIENT }) };
   assert.equal(textAt(await callTool(agent, "get_plan", { plan_id: id }), "structuredContent", "plan_id"), id);
 
-  await sendCommand(testEnv, finn, "halt agents because of a loop");
+  const halt = requestIn(await sendCommand(testEnv, finn, "halt agents because of a loop"));
+  await waitForRecord(testEnv, halt, "request.done");
   for (const line of ["status", "restart one --no-wait", "edit deploy/one -n shop"])
     assert.equal(JSON.parse((await ops(`${line} --json`, { env: { EDITOR: "false" } })).out).refusal, "halted", line);
   assert.equal((await ops(["cancel", id])).code, 0);

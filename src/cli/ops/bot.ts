@@ -46,10 +46,13 @@ interface Connection {
 
 export function connect(connection: Connection): Call {
   return (method, params, patience) => {
-    const message = { jsonrpc: "2.0", id: 1, method, params: JSON.parse(JSON.stringify(params)) };
+    const message = { jsonrpc: "2.0", id: 1, method, params: toParams(params) };
     return callPatiently(connection, message, patience);
   };
 }
+
+/** They are JSON, but an interface does not say so to the compiler. */
+const toParams = (params: object): JsonObject => Object.fromEntries(Object.entries(params));
 
 async function callPatiently(
   { credentials, wait, say }: Connection,

@@ -19,8 +19,7 @@ export interface Patch {
 }
 
 /** Also finds a mark that is a part of a text, or whose surroundings were edited. */
-export const holdsHidden = (value: Json | undefined): boolean =>
-  /\*\*\*|\[redacted/.test(JSON.stringify(value ?? null));
+const holdsHidden = (value: Json | undefined): boolean => /\*\*\*|\[redacted/.test(JSON.stringify(value ?? null));
 
 export function checkNothingHidden(operations: readonly Operation[]): Refusal | null {
   const found = operations.find(({ op, path, value }) => holdsHidden(path) || (op !== "test" && holdsHidden(value)));
