@@ -236,7 +236,7 @@ test("Guarantee (agents): A terminal is the same client as an agent, with its ru
   assert.equal(textAt(await callTool(agent, "get_plan", { plan_id: id }), "structuredContent", "plan_id"), id);
 
   const halt = requestIn(await sendCommand(testEnv, finn, "halt agents because of a loop"));
-  await waitForRecord(testEnv, halt, "request.done");
+  await waitForRecord(testEnv, halt, "execution.ended");
   for (const line of ["status", "restart one --no-wait", "edit deploy/one -n shop"])
     assert.equal(JSON.parse((await ops(`${line} --json`, { env: { EDITOR: "false" } })).out).refusal, "halted", line);
   assert.equal((await ops(["cancel", id])).code, 0);

@@ -71,6 +71,8 @@ function readGenerator({ verbs }: Deps, { words }: Line): ReadLine | Refusal | n
 function readTranslated({ verbs }: Deps, line: Line, translated: Translated): ReadLine | Refusal {
   const { command, note, isInstead, workload } = translated;
   if (isInstead) return refuse("no-such-verb", note, "To list what works here: `/ops help`");
+  if ("sideEffect" in translated && translated.sideEffect !== undefined)
+    return refuse("bad-argument", "This line both reads and changes.", "Use a command for each.");
   if (workload !== undefined)
     return refuse(
       "bad-argument",
