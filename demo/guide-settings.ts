@@ -13,6 +13,9 @@ export const guideRoles = `    - name: view
         - { apiGroups: [""], resources: [pods/exec, pods/attach, pods/portforward], verbs: [get, create] }
         - { apiGroups: [""], resources: [pods, services], verbs: [get, list] }
         - { apiGroups: [apps], resources: [deployments, statefulsets, daemonsets], verbs: [get] }
+    - name: recorded-shell # for whoever has signed in: countersign ops kubectl exec -it cart-0 -n shop -- sh
+      title: Open a shell that is recorded, and cut when the time is over
+      recorded: true
 `;
 
 export const breakGlassSection = `breakglass: # runs a request when no approver answers; a payments lead reviews that afterwards

@@ -26,7 +26,7 @@ import { mapDestinations } from "./init/destinations.ts";
 import { casesFileName, type Draft, pathBesideConfig, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
 import { type Build, chooseImage, readBuild } from "./init/image.ts";
-import { addJobs } from "./init/jobs.ts";
+import { addJobs, addShells } from "./init/jobs.ts";
 import { reidentifyCluster } from "./init/known-clusters.ts";
 import { askApprovers, confirmApprovable } from "./init/lockout.ts";
 import { askInstallation } from "./init/other-bots.ts";
@@ -212,6 +212,7 @@ async function addToInstallation(run: InitRun): Promise<(() => void) | undefined
       { value: "jobs", label: "Apply, delete and grant", hint: "you pick which" },
       { value: "access", label: "Temporary access", hint: "or further people's cluster users" },
       { value: "exec", label: "Commands in pods", hint: "each needs approval" },
+      { value: "shells", label: "Recorded shells", hint: "they need sign-in and agents" },
       { value: "destinations", label: "The destinations of an Argo CD hub", hint: "which cluster each one is" },
       { value: "database-grants", label: "Hidden columns of a database, or the role for its DDL" },
       { value: "rbac", label: "Nothing: write the RBAC again", hint: "after an upgrade, or a change of the policy" },
@@ -230,6 +231,7 @@ async function addToInstallation(run: InitRun): Promise<(() => void) | undefined
   else if (choice === "jobs") await addJobs(run);
   else if (choice === "access") await addJobs(run, "grant");
   else if (choice === "exec") await addJobs(run, "exec");
+  else if (choice === "shells") await addShells(run);
   if (choice === "cluster" || choice === "destinations") await mapDestinations(run);
   if (choice === "database-grants") return addDatabaseGrants(questions, draft, loadDraftConfig(draft));
   return choice === "database" ? await addDatabase(questions, draft, env) : undefined;

@@ -153,7 +153,7 @@ const signIn = [
 const clientSecrets = { OIDC_CLIENT_SECRET: "a#b$c~d", SLACK_CLIENT_SECRET: "0123abcd" };
 
 test("sign-in names each group at the provider, so that people keep their rights", async (t) => {
-  const { add, read, yaml, casesSay } = await installed(t);
+  const { add, path, read, yaml, casesSay } = await installed(t);
   const said = await add([...signIn, "--idp-engineers", "Dev Team", "--idp-approvers", "sre"], clientSecrets);
   assert.match(said, /https:\/\/ops\.example\/login\/provider\/callback/);
   assert.match(said, /0 warnings, 0 failed/);
@@ -170,6 +170,19 @@ test("sign-in names each group at the provider, so that people keep their rights
   assert.match(read("countersign.env"), /^OIDC_CLIENT_SECRET=a#b\$c~d$/m);
   assert.deepEqual(yaml("values.yaml").ingress.hosts, [{ host: "ops.example" }]);
   assert.equal(await casesSay(), "All 5 cases are as expected.\n");
+
+  await t.test("recorded shells need agents too, and get a role with its rule and its group", async () => {
+    assert.match(await add(["shells"]), /need the section “agents”/);
+    appendFileSync(path("countersign.yaml"), "agents: { approvers: approvers }\n");
+    assert.match(await add(["shells"]), /any command in any pod/);
+
+    const { access, policy } = yaml("countersign.yaml");
+    assert.deepEqual(access.roles.map(({ name }: { name: string }) => name), ["recorded-shell"]);
+    const rule = policy.rules.find(({ name }: { name: string }) => name === "production-grant");
+    assert.equal(rule.approvals.assurance, "linked");
+    assert.match(read("rbac-production.yaml"), /countersign:approved:recorded:recorded-shell/);
+    assert.match(await casesSay(), /^All \d+ cases are as expected/);
+  });
 });
 
 test("a configuration written by hand keeps its rules, and its RBAC is left to the admin", async (t) => {

@@ -5,7 +5,7 @@ import { verbs } from "../../../src/commands/index.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import { roleForVerb } from "../../../src/core/kube/role.ts";
 import type { AccessConfig } from "../../../src/core/records/access.ts";
-import { catalogueManifests, grantedRoles } from "../../../src/features/access/model/manifests.ts";
+import { catalogueManifests, grantedRoles, recordedRoles } from "../../../src/features/access/model/manifests.ts";
 import { rbacObjects } from "../../../src/kubernetes/rbac.ts";
 import { watchAccountObjects, watchesUser, watchTriggerObjects } from "../../../src/kubernetes/rbac-watches.ts";
 import { demoPeople } from "../../idp/people.ts";
@@ -117,6 +117,7 @@ function printed(bot: string, access: AccessConfig): readonly JsonObject[] {
     hasUid: false,
     extraKeys: [],
     granted: grantedRoles(access),
+    recorded: recordedRoles(access),
     constrained: true,
   });
   return [

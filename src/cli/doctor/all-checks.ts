@@ -1,4 +1,5 @@
 import { checkAccounts } from "./accounts.ts";
+import { checkRecordedRoles } from "./recorded-roles.ts";
 import { checkAgentTokens } from "./agent-tokens.ts";
 import { checkArchive } from "./archive.ts";
 import { checkAuditLog } from "./audit-log.ts";
@@ -77,6 +78,7 @@ export const checks: readonly (readonly [what: string, check: Check, ...parts: D
   ["changes of clusters", checkClusterChanges, "store"],
   ["rights", checkRights, "clusters"],
   ["ends of grants", checkGrantEnds, "clusters"],
+  ["recorded roles", checkRecordedRoles, "clusters"],
   ["cluster users", checkClusterUsers, "clusters"],
   ["addresses for people", checkPublicServers, "clusters"],
   ["impersonation", checkImpersonation, "clusters"],

@@ -1,5 +1,6 @@
 // Checks that a cluster refuses `kubectl exec` where the bot offers commands in pods, and the reverse.
 
+import { listRecordedRoles } from "./recorded-roles.ts";
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { at, type JsonObject } from "../../core/json/json.ts";
 import { botObjectName } from "../../core/kube/installation.ts";
@@ -7,7 +8,7 @@ import { refusingNamespaces } from "../../core/kube/refusing-namespaces.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { admissionApiVersion } from "../../kubernetes/enforcement.ts";
-import { streamRulesName } from "../../kubernetes/streams/rules.ts";
+import { recordedShellsAnnotation, streamRulesName } from "../../kubernetes/streams/rules.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
 export const checkEnforcement: Check = async ({ clusters, config }) => {
@@ -77,6 +78,15 @@ function checkStreamRules(
         topic,
         `Without the webhook, exec and port-forward are also refused to holders of ${streamRoles.join(", ")}.`,
         "Add --webhook URL to your countersign rbac --enforce, and apply it again.",
+      ),
+    );
+  const knowsRecorded = at(streams, "metadata", "annotations", recordedShellsAnnotation) === "true";
+  if (!knowsRecorded && listRecordedRoles(config, cluster.name).length > 0 && refusingNamespaces(streams).length > 0)
+    findings.push(
+      fail(
+        topic,
+        "Its rules for kubectl exec are from an older version, and refuse recorded shells.",
+        "Print your countersign rbac --enforce again, and apply it.",
       ),
     );
   return findings;

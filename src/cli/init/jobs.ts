@@ -1,4 +1,5 @@
 // Sets up apply, delete, grant and exec in a cluster: names the rights that each gives the bot, and writes its rules.
+import { addRecordedRole, listShellClusters, recordedRoleStep } from "./shells.ts";
 import { isDeepStrictEqual } from "node:util";
 import { at, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { formatList } from "../../core/text/format-list.ts";
@@ -72,6 +73,23 @@ export async function addJobs(run: InitContext, only?: Job): Promise<void> {
   for (const cluster of clusters) writeJobs(run, jobs, jobScope(draft, cluster, approvals));
 }
 
+/** Adds a recorded role, and the rules for grants, in the clusters where the bot acts as people. */
+export async function addShells(run: InitContext): Promise<void> {
+  const { questions, draft } = run;
+  const clusters = listShellClusters(draft, await askClusters(run));
+  const approvals = detectStartingPolicy(draft);
+  if (approvals === undefined) throw new UsageError(formatOwnRules(draft, ["grant"], clusters, [recordedRoleStep]));
+
+  questions.say(`The bot gets the right to ${rights.exec}. The policy limits people, but not a thief of its token.`);
+  if (approvals === null) addHaltRules(draft);
+  for (const cluster of clusters) {
+    const scope = jobScope(draft, cluster, approvals);
+    writeRules(draft, ["grant"], scope);
+    writeJobs(run, [], scope);
+  }
+  addRecordedRole(draft);
+}
+
 async function askClusters({ questions, draft }: InitContext): Promise<readonly string[]> {
   const names = listAt(draft.config.json, "clusters").map((cluster) => textAt(cluster, "name"));
   if (names.length === 1 && !questions.has("clusters")) return names;
@@ -111,15 +129,19 @@ function writeJobs(run: InitContext, jobs: readonly Job[], scope: JobScope): voi
       `${clusterRbacFile(draft, cluster)} does not name the bot's namespace. Check that the rule ${protection.name} lists it.`,
     );
   if (scope.isRelaxed) writeHarmRules(run, scope);
-  for (const job of jobs) {
-    for (const rule of jobRules(job, scope)) config.addNamed(rulesPath, rule);
-    for (const testCase of jobCases(job, scope)) cases.addNamed(["cases"], testCase);
-  }
+  writeRules(draft, jobs, scope);
   if (jobs.includes("delete")) cases.removeNamed(["cases"], `nobody deletes in ${cluster}`);
   if (jobs.includes("apply") || jobs.includes("delete")) draft.addedKinds.set(cluster, jobResources);
   if (jobs.includes("grant")) addViewRole(draft, cluster);
   if (jobs.includes("exec")) config.set([...(config.find(["clusters"], cluster) ?? []), "podCommands", "free"], true);
   if (at(config.json, "identity") !== undefined) requireSignedInApprovers(draft);
+}
+
+function writeRules({ config, cases }: Draft, jobs: readonly Job[], scope: JobScope): void {
+  for (const job of jobs) {
+    for (const rule of jobRules(job, scope)) config.addNamed(rulesPath, rule);
+    for (const testCase of jobCases(job, scope)) cases.addNamed(["cases"], testCase);
+  }
 }
 
 /** A rule that exists keeps its conditions, and only gains the namespaces of further tools. */
@@ -171,7 +193,7 @@ const stepsByHand: Readonly<Record<Job, string>> = {
 };
 
 /** Under unknown rules, a new role or right could be usable without an approval. So nothing is written. */
-function formatOwnRules(draft: Draft, jobs: readonly Job[], clusters: readonly string[]): string {
+function formatOwnRules(draft: Draft, jobs: readonly Job[], clusters: readonly string[], steps = jobs.map((job) => stepsByHand[job])): string {
   const rules = clusters.flatMap((cluster) => {
     const scope = jobScope(draft, cluster, 1);
     return [
@@ -184,7 +206,7 @@ function formatOwnRules(draft: Draft, jobs: readonly Job[], clusters: readonly s
   return [
     `The rules of ${draft.config.file} are your own, so init adds none. Add rules like these, with your own groups:`,
     ...rules.map((rule) => `  - ${JSON.stringify(rule)}`),
-    ...new Set(jobs.map((job) => stepsByHand[job])),
+    ...new Set(steps),
     "Then run: countersign init --add rbac",
   ].join("\n");
 }

@@ -2,17 +2,14 @@
 
 import type { Config } from "../../core/config/config.ts";
 import type { Problem } from "../../core/config/settings.ts";
-import { getOwn } from "../../core/get-own.ts";
+import { sameRules } from "../../core/kube/compare-rules.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { RightsRule } from "../../core/kube/rights.ts";
 import type { RoleConfig } from "../../core/records/access.ts";
-import { shellVerbs } from "../../core/records/recorded-access.ts";
+import { shellRules } from "../../core/records/recorded-access.ts";
 import { listKeys } from "../checks.ts";
 
 const otherKeys = ["clusterRole", "role", "credential", "allowStreams"] as const;
-
-/** By resource of the core group. The bot's group gets these in the cluster, so nothing else is let in. */
-const harmlessVerbs: Readonly<Record<string, readonly string[]>> = { "pods/exec": shellVerbs, pods: ["get", "list"] };
 
 /** The paths of the problems are relative to the role. */
 export function recordedRoleProblems(role: RoleConfig, written: Json, config: Config): readonly Problem[] {
@@ -32,22 +29,15 @@ export function recordedRoleProblems(role: RoleConfig, written: Json, config: Co
 }
 
 function ruleProblems(rules: readonly RightsRule[]): readonly Problem[] {
+  if (rules.length === 0) return [{ path: ["rules"], message: "The role has no rules. For any pod, remove “rules”." }];
+
   const message =
-    "A recorded role may have only create and get on pods/exec, and get and list on pods. For other rights, add a second role.";
-  const tooWide = rules.flatMap((rule, index) => (isHarmless(rule) ? [] : [{ path: ["rules", index], message }]));
-  if (tooWide.length > 0) return tooWide;
-
-  const execRules = rules.filter(({ resources }) => resources.includes("pods/exec"));
-  const hasBothVerbs = ({ verbs }: RightsRule): boolean => shellVerbs.every((verb) => verbs.includes(verb));
-  if (execRules.length > 0 && execRules.every(hasBothVerbs)) return [];
-
-  return [{ path: ["rules"], message: "A shell needs create and get on pods/exec in one rule. Or remove “rules”." }];
+    "A recorded role's rules are exactly create and get on pods/exec, with or without resourceNames. For other rights, add a second role.";
+  return rules.flatMap((rule, index) => (isShellRule(rule) ? [] : [{ path: ["rules", index], message }]));
 }
 
-function isHarmless({ apiGroups, resources, verbs }: RightsRule): boolean {
-  const isCore = apiGroups.every((group) => group === "");
-  return isCore && resources.every((name) => verbs.every((verb) => getOwn(harmlessVerbs, name)?.includes(verb)));
-}
+/** The bot's group gets these rules in the cluster, so nothing else is let in. */
+const isShellRule = (rule: RightsRule): boolean => sameRules([{ ...rule, resourceNames: [] }], shellRules);
 
 function setupProblems({ identity, agents, clusters }: Config): readonly Problem[] {
   const lacking: string[] = [];

@@ -17,12 +17,9 @@ export const recordedRolePrefix = "recorded:";
 /** The `role` of the caller as whom the bot opens a shell. */
 export const callerRoleOf = (role: string): string => `${recordedRolePrefix}${role}`;
 
-/** A WebSocket begins as a GET, and from 1.35 on the API server also asks for `create`. */
-export const shellVerbs: readonly string[] = ["create", "get"];
-
-/** The rules of a recorded role that lists none. */
+/** The rules of a recorded role that names no pods. A WebSocket begins as a GET, and newer servers also ask for `create`. */
 export const shellRules: readonly RightsRule[] = [
-  { apiGroups: [""], resources: ["pods/exec"], verbs: shellVerbs, resourceNames: [], nonResourceURLs: [] },
+  { apiGroups: [""], resources: ["pods/exec"], verbs: ["create", "get"], resourceNames: [], nonResourceURLs: [] },
 ];
 
 export function shellAccess(namespace: string, pod: string): Access {

@@ -51,8 +51,8 @@ function isStreamOf({ target, clusterUser }: Shell, stream: ClaimedStream): bool
 }
 
 async function isOpenInLog({ audit }: Store, { id, grant }: Shell): Promise<boolean> {
-  const records = await audit.list({ request: grant, limit: 10_000 });
+  const records = await audit.list({ request: grant, code: "shell.opened", limit: 10_000 });
   return records.some(
-    ({ code, outcome, details }) => `${code}` === "shell.opened" && outcome === "ok" && details.shell === id,
+    ({ outcome, details }) => outcome === "ok" && details.shell === id,
   );
 }

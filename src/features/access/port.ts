@@ -1,5 +1,7 @@
 // Implements the `Grants` port, through which verbs list, end and shorten temporary access.
 
+import { requireCluster } from "../../kubernetes/live/live.ts";
+import { checkRecordedPlace } from "./model/recorded/check-place.ts";
 import { isVetoer } from "../../approvals/quorum/counting-votes.ts";
 import { isNamedByNeed } from "../../approvals/quorum/quorum.ts";
 import { grantOverRefusal, noSuchGrant } from "../../changes/grants/hand-over.ts";
@@ -27,7 +29,7 @@ const pollIntervalMs = 50;
 
 export function grantsPort(executionDeps: ExecutionDeps): Grants {
   const { deps } = executionDeps;
-  return {
+  const grants: Grants = {
     catalogue: deps.inForce().access,
     targets: deps.accessTargets,
     get: (id) => deps.store.grants.get(id),
@@ -38,12 +40,18 @@ export function grantsPort(executionDeps: ExecutionDeps): Grants {
       const mapping = clusterConfig(deps, cluster)?.impersonation;
       return mapping === undefined ? null : approvedGroup(callerRoleOf(role), mapping.installation);
     },
+    async checkRecorded(name, wish) {
+      const cluster = requireCluster(deps.clusters, name);
+      const place = isRefusal(cluster) ? cluster : await checkRecordedPlace(grants, cluster, wish);
+      return isRefusal(place) ? place : null;
+    },
     hasSignIn: deps.config.identity !== null,
     othersWithUser: (holder, bound) => findOthersWithUser(deps, holder, bound),
     end: (id, by, options) => endNow(deps, id, by, options),
     shorten: (id, by, lengthMs) => shortenGrant(executionDeps, { id, by, lengthMs }),
     temporary: () => listTemporary(deps),
   };
+  return grants;
 }
 
 async function endNow(

@@ -34,8 +34,8 @@ export interface InspectedCluster {
   readonly user?: string;
   /** The uid of the namespace kube-system, which identifies the cluster. Absent if the bot may not read it. */
   readonly uid?: string;
-  /** Reviews the access of the bot, or else of `user`. Returns null if the cluster does not answer. */
-  may(access: Access, user?: string): Promise<boolean | null>;
+  /** Reviews the access of the bot, or else of `user` in `groups`. Returns null if the cluster does not answer. */
+  may(access: Access, user?: string, groups?: readonly string[]): Promise<boolean | null>;
   /** Reads an object with the bot's own rights. Returns null if there is none, or no connection. */
   read(path: string): Promise<JsonObject | null | Refusal>;
   close(): Promise<void>;
@@ -73,8 +73,8 @@ export async function inspectCluster(
       aheadMs: Number.isNaN(date) ? null : seenAt - date,
       ...(connection.signsInBy !== null && { signsInBy: connection.signsInBy }),
       ...(!isRefusal(body) && (await identify(api))),
-      async may(access, user) {
-        const allowed = await canI(api, user === undefined ? null : { user, uid: null, groups: [], extra: {} }, access);
+      async may(access, user, groups = []) {
+        const allowed = await canI(api, user === undefined ? null : { user, uid: null, groups, extra: {} }, access);
         return isRefusal(allowed) ? null : allowed.allowed;
       },
       async read(path) {

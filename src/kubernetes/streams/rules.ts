@@ -68,14 +68,19 @@ export function streamEnforcementObjects(input: Enforcement): readonly JsonObjec
   return [{ ...webhookKind, metadata, webhooks: [{ ...hook, rules, matchConditions }] }, policy, binding];
 }
 
+/** CEL. A policy from before recorded shells lacks only this. */
+export function orIsRecordedShell(installation: Installation): string {
+  const prefix = quoted(approvedGroup(recordedRolePrefix, installation));
+  return ` || (has(request.userInfo.groups) && request.userInfo.groups.exists(g, g.startsWith(${prefix})))`;
+}
+
 function policySpec({ installation, accounts, command, cluster, webhook }: Enforcement): JsonObject {
   const group = quoted(approvedGroup(execEffect, installation));
-  const recordedGroups = quoted(approvedGroup(recordedRolePrefix, installation));
-  const isInGroup = `request.userInfo.groups.exists(g, g == ${group} || g.startsWith(${recordedGroups}))`;
+  const isInGroup = `(has(request.userInfo.groups) && ${group} in request.userInfo.groups)`;
   const isAccount = accounts.length === 0 ? "" : ` || request.userInfo.username in ${quoted(accounts)}`;
   const variables = {
     hasRequest: hasRequestExpression,
-    isApproved: `request.subResource == "exec" && ((has(request.userInfo.groups) && ${isInGroup})${isAccount})`,
+    isApproved: `request.subResource == "exec" && (${isInGroup}${orIsRecordedShell(installation)}${isAccount})`,
     // Anybody may hold a grant, which only the webhook knows. The policy reads the webhook to see that it will be asked.
     mayHoldGrant:
       webhook === null

@@ -12,7 +12,7 @@ import type { Kind } from "../../../src/core/kube/kube.ts";
 import type { Grant } from "../../../src/core/records/access.ts";
 import { type Enforcement, enforcementObjects } from "../../../src/kubernetes/enforcement.ts";
 import type { Live } from "../../../src/kubernetes/live/live.ts";
-import { streamEnforcementObjects } from "../../../src/kubernetes/streams/rules.ts";
+import { orIsRecordedShell, streamEnforcementObjects } from "../../../src/kubernetes/streams/rules.ts";
 import { account, binding, group, rbac, role, rule, trickyRoles, user } from "./roles.ts";
 
 function kindNamed(text: string, namespaced: boolean): Kind {
@@ -234,6 +234,11 @@ const input: Enforcement = {
 const writes = enforcementObjects(input);
 const both = (more: Partial<Enforcement> = {}) =>
   [enforcementObjects, streamEnforcementObjects].flatMap((print) => print({ ...input, ...more }));
+const withRecorded = (clause: string): JsonObject[] => {
+  const printed = JSON.stringify(orIsRecordedShell(undefined)).slice(1, -1);
+  assert.ok(JSON.stringify(both()).includes(printed));
+  return JSON.parse(JSON.stringify(both()).replace(printed, clause));
+};
 const edited = (from: string, to: string): JsonObject[] => {
   assert.ok(JSON.stringify(writes).includes(from), from);
   return JSON.parse(JSON.stringify(writes).replace(from, to));
@@ -251,6 +256,9 @@ test("Guarantee (kubernetes): checks bypass counts a way as closed only where th
     ["exempt", binding("shop/b", "deploy", [account("keda", "k")]), { policies: writes }, /Exempt from enforcement/],
     ["exec without the option", shell, { policies: writes }, /can run commands/],
     ["exec with it", shell, { policies: both() }, /^$/],
+    ["exec with it, from before recorded shells", shell, { policies: withRecorded("") }, /^$/],
+    ["exec with wider groups", shell, { policies: withRecorded(" || true") }, /can run commands/],
+    ["the group of a recorded role", binding("b", "shell", [group("countersign:approved:recorded:x")]), {}, /^$/],
     ["exec with the webhook", shell, { policies: both({ webhook }) }, /^$/],
     ["a grant without the webhook", granted, { policies: both(), grants: [grant] }, /^$/],
     ["a grant with it", granted, { policies: both({ webhook }), grants: [grant] }, /For a time/],

@@ -18,8 +18,8 @@
 {{- define "countersign.grantResources" -}}
 {{- $resources := list }}
 {{- range (.access).roles }}
-  {{- /* Helm reads the key `on` as true. */}}
-  {{- if eq (toString (get . "on" | default (get . "true") | default "kubernetes")) "kubernetes" }}
+  {{- /* Helm reads the key `on` as true. The grant of a recorded role has no objects. */}}
+  {{- if and (not .recorded) (eq (toString (get . "on" | default (get . "true") | default "kubernetes")) "kubernetes") }}
     {{- $resources = append $resources (ternary "clusterrolebindings" "rolebindings" (eq (toString .scope) "cluster")) }}
     {{- if contains "token" (toString .credential) }}{{ $resources = append $resources "serviceaccounts" }}{{ end }}
   {{- end }}

@@ -42,6 +42,7 @@ export function readEnforcement(
     readPolicy(
       objects,
       [null, { url: "", caBundle: null }].flatMap((webhook) => print({ ...blank, webhook })).filter(isPolicy),
+      installation,
     );
   const found = [read(enforcementObjects), read(streamEnforcementObjects)];
   const [writes = null, streams = null] = found.map((policy) => (policy === "edited" ? null : policy));

@@ -1,6 +1,8 @@
 // Reads an installed admission policy of `countersign rbac --enforce`: what it refuses, where, and to whom. Pure.
 // Its name proves nothing, so its decision is compared with the one that this version prints.
 
+import type { Installation } from "../../../core/kube/installation.ts";
+import { orIsRecordedShell } from "../../../kubernetes/streams/rules.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { notExemptExpression } from "../../../kubernetes/enforcement.ts";
 import { withoutBotAccount } from "../../../kubernetes/grants/removers.ts";
@@ -24,12 +26,15 @@ export const isPolicy = ({ kind }: JsonObject): boolean => kind === "ValidatingA
 export function readPolicy(
   objects: readonly JsonObject[],
   printed: readonly JsonObject[],
+  installation: Installation,
 ): InstalledPolicy | "edited" | null {
   const name = textAt(printed, 0, "metadata", "name");
   const policy = objects.find((object) => isPolicy(object) && textAt(object, "metadata", "name") === name);
   const bindings = objects.filter((object) => textAt(object, "spec", "policyName") === name);
   if (policy === undefined || bindings.length === 0) return null;
-  const form = printed.find((candidate) => formatDecision(candidate) === formatDecision(policy));
+  // A policy from before recorded shells refuses the same to everybody but the bot.
+  const decisionOf = (one: JsonObject): string => formatDecision(one).replace(orIsRecordedShell(installation), "");
+  const form = printed.find((candidate) => decisionOf(candidate) === decisionOf(policy));
   if (form === undefined || !isUnfiltered(policy) || !bindings.every(selectsByName)) return "edited";
   const usual = listAt(form, "spec", "matchConditions").map((condition) => textAt(condition, "expression"));
   const conditions = listAt(policy, "spec", "matchConditions").map((condition) => textAt(condition, "expression"));

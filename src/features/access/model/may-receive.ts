@@ -1,8 +1,9 @@
 // Finds, for `can-i grant`, what would refuse the command although the policy allows it.
 
+import { distinctBy } from "../../../core/lists.ts";
 import { findAccessRole } from "../../../changes/grants/catalogue-role.ts";
 import { checkGrantLength, chooseCredential } from "../../../changes/grants/grant-time.ts";
-import type { Question } from "../../../core/policy/policy.ts";
+import type { Place, Question } from "../../../core/policy/policy.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { SimulatedCommand } from "../../../core/ports/requests.ts";
 import type { RoleConfig } from "../../../core/records/access.ts";
@@ -51,11 +52,14 @@ async function checkRole(
   if (isRefusal(grantee)) return grantee;
 
   const isSelf = grantee.account.userId === context.person.account.userId;
-  const clusters = [...new Set(places.map(({ cluster }) => cluster))];
-  const identified = await Promise.all(
-    clusters.map((cluster) => identifyGrantee(grants, grantee, { cluster, role, credential, isSelf })),
-  );
-  return firstIfAll(identified.map((one) => (isRefusal(one) ? one : null)));
+  const checkPlace = async ({ cluster: name, namespace }: Place): Promise<Refusal | null> => {
+    const identified = await identifyGrantee(grants, grantee, { cluster: name, role, credential, isSelf });
+    if (isRefusal(identified)) return identified;
+
+    if (credential !== "recorded" || namespace === null) return null;
+    return grants.checkRecorded(name, { role, namespace, names: identified.names });
+  };
+  return firstIfAll(await Promise.all(distinctBy(places, ({ cluster }) => cluster).map(checkPlace)));
 }
 
 function firstIfAll(refusals: readonly (Refusal | null)[]): Refusal | null {

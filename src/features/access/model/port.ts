@@ -5,7 +5,7 @@ import type { ClusterNames } from "../../../core/kube/access.ts";
 import type { Person, PersonRef } from "../../../core/person.ts";
 import type { AccessTargets } from "../../../core/ports/access-targets.ts";
 import type { GrantFilter } from "../../../core/ports/store.ts";
-import type { AccessConfig, ExpiringItem, Grant, GrantEndCause } from "../../../core/records/access.ts";
+import type { AccessConfig, ExpiringItem, Grant, GrantEndCause, RoleConfig } from "../../../core/records/access.ts";
 import type { Request } from "../../../core/records/request.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import type { Enforced } from "./enforced.ts";
@@ -22,6 +22,8 @@ export interface Grants {
   enforcement(cluster: string, namespace: string | null): Promise<Enforced>;
   /** The group in which the bot opens the shells of a recorded role, or null if it acts as nobody in that cluster. */
   recordedGroup(cluster: string, role: string): string | null;
+  /** Asks with the bot's own rights why the cluster could not serve this grant of a recorded role. */
+  checkRecorded(cluster: string, wish: RecordedWish): Promise<Refusal | null>;
   /** Whether people can sign in at all. */
   readonly hasSignIn: boolean;
   /** For a user in `access.clusterUsers`, lists everybody but the holder who maps to it or has signed in as it. */
@@ -42,6 +44,13 @@ export interface Grants {
   shorten(id: RequestId, by: Person, lengthMs: number): Promise<Request | Refusal>;
   /** Everything that ends or begins by itself, soonest first. */
   temporary(): Promise<readonly ExpiringItem[]>;
+}
+
+export interface RecordedWish {
+  readonly role: RoleConfig;
+  readonly namespace: string;
+  /** The holder's. */
+  readonly names: ClusterNames;
 }
 
 export interface EndGrantOptions {

@@ -28,7 +28,7 @@ export interface Offer {
 
 type OfferPorts = Pick<Ports, "clusters" | "grants" | "policy">;
 
-/** A recorded role comes first. Where none serves or may be requested, the other roles are tried. */
+/** A recorded role comes first. Another one is offered too, since not everybody has the program for recorded shells. */
 export async function fillInGrant(
   ports: OfferPorts,
   located: LocatedLine,
@@ -49,9 +49,25 @@ export async function fillInGrant(
   const [held] = serving.flatMap((candidate) => active.filter((grant) => isGrantOf(grant, candidate, cluster)));
   if (held !== undefined) return offerHeld(held, { ...line, namespace });
 
-  for (const candidate of serving)
-    if (await mayRequest(ports, { ...candidate, cluster }, context)) return offerRequest(candidate, located, context);
-  return refuseByPolicy([...new Set(serving.map(({ role }) => role.name))], located);
+  const offers: Offer[] = [];
+  for (const candidates of [recorded, others]) {
+    const first = isRefusal(candidates) ? null : await findAllowed(ports, candidates, { cluster, context });
+    if (first !== null) offers.push(offerRequest(first, located, context));
+  }
+  if (offers.length === 0) return refuseByPolicy([...new Set(serving.map(({ role }) => role.name))], located);
+
+  const notFound = located.notFound && `${located.notFound} was not found with your rights, so check that name.`;
+  const lines = [...new Set([...offers.flatMap(({ hint }) => hint.split("\n")), ...(notFound ? [notFound] : [])])];
+  return { hint: lines.join("\n"), choices: offers.flatMap(({ choices }) => choices) };
+}
+
+async function findAllowed(
+  ports: OfferPorts,
+  candidates: readonly ServingRole[],
+  { cluster, context }: { readonly cluster: string; readonly context: CommandContext },
+): Promise<ServingRole | null> {
+  for (const candidate of candidates) if (await mayRequest(ports, { ...candidate, cluster }, context)) return candidate;
+  return null;
 }
 
 const isGrantOf = (grant: Grant, { role, credential, namespace }: ServingRole, cluster: string): boolean =>
@@ -113,7 +129,6 @@ function offerRequest(candidate: ServingRole, located: LocatedLine, { reason }: 
     obstacle === null
       ? "Once it is approved, you get the line to run."
       : `Once it is approved, run your own line${isRecorded ? " after “countersign ops”" : ""}. The bot does not repeat it, because it has ${obstacle}.`,
-    ...(located.notFound === null ? [] : [`${located.notFound} was not found with your rights, so check that name.`]),
   ].join("\n");
   return { hint, choices: [{ label: `Request ${role.name} for ${length}`, command: escapedText(command) }] };
 }

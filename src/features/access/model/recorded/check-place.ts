@@ -1,22 +1,15 @@
 // Checks that the bot could open recorded shells for a person in a namespace, so that no grant promises what can't be.
 
 import { readRoleRules } from "../../../../changes/grants/catalogue-role.ts";
-import type { ClusterNames } from "../../../../core/kube/access.ts";
+import type { Access, ClusterNames } from "../../../../core/kube/access.ts";
 import { isBotNamespace } from "../../../../core/kube/bot-pods.ts";
 import { expandRules } from "../../../../core/kube/compare-rules.ts";
 import type { RightsRule } from "../../../../core/kube/rights.ts";
 import type { Cluster } from "../../../../core/ports/clusters.ts";
-import type { RoleConfig } from "../../../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../../../core/refusal.ts";
 import type { Enforced } from "../enforced.ts";
 import { refuseWithoutImpersonation } from "../grantee.ts";
-import type { Grants } from "../port.ts";
-
-interface RecordedWish {
-  readonly role: RoleConfig;
-  readonly namespace: string;
-  readonly names: ClusterNames;
-}
+import type { Grants, RecordedWish } from "../port.ts";
 
 export interface RecordedPlace {
   readonly rules: readonly RightsRule[];
@@ -39,8 +32,8 @@ export async function checkRecordedPlace(
   const rules = await readRoleRules(cluster, role, namespace);
   if (isRefusal(rules)) return rules;
 
-  const unbound = await checkGroupBound(cluster, wish, { rules, group });
-  if (unbound !== null) return unbound;
+  const lacking = (await checkGroupBound(cluster, wish, { rules, group })) ?? (await checkSeesPods(cluster, wish, rules));
+  if (lacking !== null) return lacking;
 
   const enforced = await grants.enforcement(name, namespace);
   if (enforced.refusesRecorded !== true || !enforced.streams.includes(namespace)) return { rules, enforced };
@@ -67,9 +60,24 @@ export async function checkNotBotNamespace(
   );
 }
 
-/** The rights to open shells. A role may also read pods, which gives its holder nothing. */
-export const listShellRights = (rules: readonly RightsRule[], namespace: string) =>
-  expandRules(rules, namespace).filter(({ subresource }) => subresource === "exec");
+/** The bot finds a shell's pod with the holder's own rights. */
+async function checkSeesPods(
+  cluster: Cluster,
+  { role, namespace, names }: RecordedWish,
+  rules: readonly RightsRule[],
+): Promise<Refusal | null> {
+  const name = rules[0]?.resourceNames[0];
+  const access: Access = { verb: "get", group: "", resource: "pods", namespace, ...(name && { name }) };
+  const answer = await cluster.mayDo(names, access);
+  if (isRefusal(answer)) return answer;
+  if (answer.allowed) return null;
+
+  return refuse(
+    "cluster-forbids",
+    `${role.name} needs a holder who may read the pods in ${namespace}, and ${names.user} may not.`,
+    "First request a role that reads them: `/ops help grant`",
+  );
+}
 
 async function checkGroupBound(
   cluster: Cluster,
@@ -78,7 +86,7 @@ async function checkGroupBound(
 ): Promise<Refusal | null> {
   const subject: ClusterNames = { user: names.user, groups: [...names.groups, group] };
 
-  for (const access of listShellRights(rules, namespace)) {
+  for (const access of expandRules(rules, namespace)) {
     const answer = await cluster.mayDo(subject, access);
     if (isRefusal(answer)) return answer;
     if (answer.allowed) continue;

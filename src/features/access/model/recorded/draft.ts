@@ -1,34 +1,31 @@
 // Plans the grant of a recorded role. It has no objects: the bot opens each shell as the holder, in an approved group.
 
+import { expandRules } from "../../../../core/kube/compare-rules.ts";
 import type { DraftParts } from "../../../../changes/drafts/change.ts";
 import { type GrantKinds, grantKinds, recordedGrantChange } from "../../../../changes/grants/grant-objects.ts";
 import type { ClusterName } from "../../../../core/ids.ts";
-import type { ClusterNames } from "../../../../core/kube/access.ts";
 import type { Installation } from "../../../../core/kube/installation.ts";
 import type { Cluster } from "../../../../core/ports/clusters.ts";
-import type { Beneficiary, PlannedAccess, RoleConfig } from "../../../../core/records/access.ts";
+import type { Beneficiary, PlannedAccess } from "../../../../core/records/access.ts";
 import { isRefusal, type Refusal } from "../../../../core/refusal.ts";
 import { formatDuration } from "../../../../core/time/duration.ts";
 import type { Enforced } from "../enforced.ts";
 import { formatGrantScope, type GrantTerms, requestIdOfGrant, startText } from "../grant-draft.ts";
 import { type OverlappingGrants, refuseAlreadyHeld } from "../grant-overlap.ts";
-import type { Grants } from "../port.ts";
+import type { Grants, RecordedWish } from "../port.ts";
 import { rightsLines } from "../rights.ts";
 import { formatStreamLine, type StreamLine } from "../stream-line.ts";
-import { checkRecordedPlace, listShellRights, type RecordedPlace } from "./check-place.ts";
+import { checkRecordedPlace, type RecordedPlace } from "./check-place.ts";
 import { checkServesShellLine } from "./shell-line.ts";
 
-interface RecordedWish {
-  readonly role: RoleConfig;
-  readonly namespace: string;
-  readonly names: ClusterNames;
+interface RecordedRequest extends RecordedWish {
   readonly beneficiary: Beneficiary;
   readonly run: StreamLine | undefined;
   readonly notBefore: number | null;
   readonly held: OverlappingGrants;
 }
 
-export interface RecordedFacts extends RecordedWish, RecordedPlace {
+export interface RecordedFacts extends RecordedRequest, RecordedPlace {
   readonly kind: "recorded";
   readonly cluster: ClusterName;
   readonly kinds: GrantKinds;
@@ -38,7 +35,7 @@ export interface RecordedFacts extends RecordedWish, RecordedPlace {
 export async function observeRecorded(
   grants: Grants,
   cluster: Cluster,
-  wish: RecordedWish,
+  wish: RecordedRequest,
 ): Promise<RecordedFacts | Refusal> {
   const place = await checkRecordedPlace(grants, cluster, wish);
   if (isRefusal(place)) return place;
@@ -76,7 +73,7 @@ export function recordedDraft(facts: RecordedFacts, terms: Omit<GrantTerms, "ben
     where,
     lengthMs,
     rules,
-    gains: rightsLines(listShellRights(rules, namespace)),
+    gains: rightsLines(expandRules(rules, namespace)),
     probe: null,
   };
   // The holder is sent the highlights after this one.

@@ -1,7 +1,7 @@
 // Plans more time for the grant of a recorded role, with the checks of a new grant.
 
 import { grantKinds, recordedGrantChange } from "../../../../changes/grants/grant-objects.ts";
-import { sameRules } from "../../../../core/kube/compare-rules.ts";
+import { expandRules, sameRules } from "../../../../core/kube/compare-rules.ts";
 import type { RightsRule } from "../../../../core/kube/rights.ts";
 import type { Ports } from "../../../../core/ports/index.ts";
 import type { Grant, RoleConfig } from "../../../../core/records/access.ts";
@@ -11,7 +11,7 @@ import { isRefusal, type Refusal, refuse } from "../../../../core/refusal.ts";
 import { requireCluster } from "../../../../kubernetes/live/live.ts";
 import { formatRegrantHint } from "../find-grant.ts";
 import { rightsLines } from "../rights.ts";
-import { checkRecordedPlace, listShellRights } from "./check-place.ts";
+import { checkRecordedPlace } from "./check-place.ts";
 import { describeRecording } from "./draft.ts";
 
 export interface RecordedExtension {
@@ -55,7 +55,7 @@ export async function observeRecordedExtension(
   return {
     change: recordedGrantChange(spec, { user: names.user, isExtension: true }),
     rules: place.rules,
-    gains: rightsLines(listShellRights(place.rules, namespace)),
+    gains: rightsLines(expandRules(place.rules, namespace)),
     limits: describeRecording(place.enforced),
   };
 }
