@@ -60,7 +60,7 @@ test("Guarantee (access): A recorded role can have no right but to open shells",
     [{ recorded: undefined, rules: [rule(["pods"], ["get"])], credential: "recorded" }, /credential/],
     [{}, /needs “agents”/, { agents: undefined }],
     [{}, /needs “identity”/, { agents: undefined, identity: undefined }],
-    [{}, /needs a cluster with “impersonation”/, { clusters: [cluster("prod")] }],
+    [{}, /has no “impersonation”/, { clusters: [cluster("prod")] }],
   ])
     assert.throws(() => readConfig(configFile(t, role, more)), expected, JSON.stringify([role, more]));
 });
@@ -87,12 +87,11 @@ test("rbac binds the role to its own group only, and gives no right to make or d
 });
 
 test("rbac prints nothing of the role where it can't be granted", async (t) => {
-  const clusters = [...usual.clusters, cluster("own"), cluster("closed", { impersonation })];
+  const clusters = [...usual.clusters, cluster("closed", { impersonation })];
   const rules = [...usual.policy.rules, { name: "no", when: { clusters: "closed" }, deny: "No." }];
   const file = configFile(t, {}, { clusters, policy: { rules } });
 
-  for (const name of ["own", "closed"])
-    assert.doesNotMatch(JSON.stringify(await print(file, `--cluster ${name}`)), /console|pods\/exec/, name);
+  assert.doesNotMatch(JSON.stringify(await print(file, "--cluster closed")), /console|pods\/exec/);
 });
 
 test("doctor says what the cluster lacks for the role", async (t) => {

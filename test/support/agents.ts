@@ -21,6 +21,7 @@ import { freePort } from "../cluster/ports.ts";
 import { silent } from "../store/samples.ts";
 import {
   ana,
+  type BotEnv,
   ben,
   chloe,
   dev,
@@ -118,7 +119,7 @@ export async function startAgentTestEnv(t: Teardown, options: AgentTestEnvOption
   };
 }
 
-function withAgents(text: string, addresses: SignInAddresses): string {
+export function withAgents(text: string, addresses: SignInAddresses): string {
   const known = text
     .replace("    default: true\n", `    default: true\n${impersonationLines}`)
     .replace(/^ {4}slackUserGroup: "@([a-z-]+)".*$/gm, "$&\n    idpGroups: $1")
@@ -133,7 +134,7 @@ function personOf(user: string): DirectoryPerson {
 }
 
 /** The rows that `/ops login` leaves, written before the bot opens its store. */
-async function link(testEnv: TestEnv, { issuer, who }: { readonly issuer: string; readonly who: readonly string[] }) {
+export async function link(testEnv: BotEnv, { issuer, who }: { readonly issuer: string; readonly who: readonly string[] }) {
   const means = { clock: systemClock, random: randomBytes, log: silent, seal: hashRecord };
   const store = await openStore({ directory: join(testEnv.directory, "data"), ...means });
   const times = { linkedAt: Date.now(), seenAt: Date.now(), steppedUpAt: null };

@@ -1,5 +1,5 @@
 // Sets up apply, delete, grant and exec in a cluster: names the rights that each gives the bot, and writes its rules.
-import { addRecordedRole, listShellClusters, recordedRoleStep } from "./shells.ts";
+import { addRecordedRole, recordedRoleStep, requireShellSetup } from "./shells.ts";
 import { isDeepStrictEqual } from "node:util";
 import { at, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { formatList } from "../../core/text/format-list.ts";
@@ -73,10 +73,12 @@ export async function addJobs(run: InitContext, only?: Job): Promise<void> {
   for (const cluster of clusters) writeJobs(run, jobs, jobScope(draft, cluster, approvals));
 }
 
-/** Adds a recorded role, and the rules for grants, in the clusters where the bot acts as people. */
+/** Adds a recorded role, and the rules for grants. */
 export async function addShells(run: InitContext): Promise<void> {
   const { questions, draft } = run;
-  const clusters = listShellClusters(draft, await askClusters(run));
+  requireShellSetup(draft);
+
+  const clusters = await askClusters(run);
   const approvals = detectStartingPolicy(draft);
   if (approvals === undefined) throw new UsageError(formatOwnRules(draft, ["grant"], clusters, [recordedRoleStep]));
 

@@ -84,7 +84,7 @@ export const policyApply = defineChange({
 /** Refuses while grants are open, because the reaper of a renamed `installation` would not end them. */
 async function checkNoGrants(grants: Grants): Promise<Refusal | null> {
   const open = await grants.list({ states: ["planned", "active", "ending"], limit: maxGrantsRead });
-  if (open.length < maxGrantsRead && open.every(({ membership }) => membership !== undefined)) return null;
+  if (open.length < maxGrantsRead && open.every(({ objects }) => objects.length === 0)) return null;
   return refuse(
     "grants-active",
     "The file changes “installation” while temporary access to a cluster is active. The reaper of the new name would not end it.",

@@ -39,12 +39,11 @@ function ruleProblems(rules: readonly RightsRule[]): readonly Problem[] {
 /** The bot's group gets these rules in the cluster, so nothing else is let in. */
 const isShellRule = (rule: RightsRule): boolean => sameRules([{ ...rule, resourceNames: [] }], shellRules);
 
-function setupProblems({ identity, agents, clusters }: Config): readonly Problem[] {
+/** With sign-in, every cluster must have impersonation already. */
+function setupProblems({ identity, agents }: Config): readonly Problem[] {
   const lacking: string[] = [];
   if (identity === null) lacking.push("“identity”, by which its holder signs in");
   if (agents === null) lacking.push("“agents”, through which a terminal reaches the bot");
-  if (clusters.every(({ impersonation }) => impersonation === undefined))
-    lacking.push("a cluster with “impersonation”, since the bot opens each shell as its holder");
 
   return lacking.map((what) => ({ path: ["recorded"], message: `A recorded role needs ${what}.` }));
 }

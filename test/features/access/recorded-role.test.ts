@@ -14,7 +14,7 @@ import { JumpClock } from "../../support/jump-clock.ts";
 import { storeOpenShell, withRecordedRoles } from "../../support/recorded-roles.ts";
 import { markRestored } from "../../support/restore.ts";
 import { noRateLimit } from "../../support/runbooks.ts";
-import { ana, ben, chloe, dev, eve, withStore, writesOf } from "../../support/test-env.ts";
+import { ana, ben, dev, eve, withStore, writesOf } from "../../support/test-env.ts";
 
 const rules = [
   { name: "closed", when: { verbs: "grant", namespaces: "monitoring" }, deny: "Closed namespace." },
@@ -34,7 +34,7 @@ const target = {
 };
 const group = "countersign:approved:recorded:console";
 
-const clusterUser = "acme:ana@acme.example";
+const clusterUser = "acme:ana@acme-robotics.example";
 
 function askWebhook(store, clock) {
   const deps = { store, clock, config: {}, channels: { audit: "C0AUDIT01" }, checkChangesAllowed: () => null };
@@ -115,9 +115,8 @@ test("a recorded role", async (t) => {
   });
 
   await t.test("a freeze holds for it", async () => {
-    const freeze = await say("freeze production:shop/ for 2m because of the audit", chloe);
-    await testEnv.idle();
-    assert.match(await say("grant me console on shop for 30m because of an alarm"), /frozen|freeze/i, freeze);
+    await complete("freeze production:shop/ for 2m");
+    assert.match(await say("grant me console on shop for 30m because of an alarm"), /frozen|freeze/i);
     clock.jump(2 * minuteMs);
   });
 
@@ -138,7 +137,7 @@ test("a recorded role", async (t) => {
   await t.test("is listed, and not given twice", async () => {
     for (const line of ["grants", "temporary"]) assert.match(await say(line), /console in shop on production/, line);
     assert.match(await say("grant me console on shop for 10m"), /already has console in shop/);
-    assert.match(await say("kubectl exec -it sts/cart -n shop -- sh"), /You already have console.*countersign ops/s);
+    assert.match(await say("kubectl exec -it sts/cart -n shop -- sh"), /countersign ops kubectl exec -it statefulset\/cart .*You already have console/s);
     assert.match(await say(`kubeconfig ${id}`), /has no kubeconfig/);
     for (const line of [`request ${id}`, `audit ${id}`, "changes -n shop"])
       assert.doesNotMatch(await say(line), /rolebinding|undefined/i, line);
@@ -228,7 +227,7 @@ test("a recorded role", async (t) => {
   await t.test("is shortened and revoked", async () => {
     const asked = await requestChange(testEnv, ana, "grant me console on shop for 1h because of an alarm");
     await say(`shorten ${idOf(asked)} to 20m`, ben);
-    const shortened = await testEnv.card((one) => /console in shop on production for 20m/.test(messageText(one)));
+    const shortened = await testEnv.card(({ text }) => /waits to be approved.*for 20m|for 20m.*waits to be approved/.test(text));
     await approve(testEnv, ben, shortened);
     await waitForCardText(testEnv, shortened, /is done and verified/);
     assert.match(await say(`revoke ${idOf(asked)}`), /is revoked.*cut within ten seconds/s);

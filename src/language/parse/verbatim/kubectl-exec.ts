@@ -45,7 +45,7 @@ export function refuseTerminal({ action, typed: { target = "TARGET" }, ...place 
   const start = commandText(action, { target }, { place });
   const refusal = refuse(
     "bad-value",
-    "The bot opens no terminal: a command runs once, and you get its output.",
+    "Chat has no terminal: a command runs once, and you get its output.",
     [`Type the whole command: \`/ops ${start} -- COMMAND\`.`, ownKubectlAdvice],
     [{ label: "help grant", command: "help grant" }],
   );
