@@ -177,7 +177,10 @@ test("sign-in names each group at the provider, so that people keep their rights
     assert.match(await add(["shells"]), /any command in any pod/);
 
     const { access, policy } = yaml("countersign.yaml");
-    assert.deepEqual(access.roles.map(({ name }: { name: string }) => name), ["recorded-shell"]);
+    assert.deepEqual(
+      access.roles.map(({ name }: { name: string }) => name),
+      ["recorded-shell"],
+    );
     const rule = policy.rules.find(({ name }: { name: string }) => name === "production-grant");
     assert.equal(rule.approvals.assurance, "linked");
     assert.match(read("rbac-production.yaml"), /countersign:approved:recorded:recorded-shell/);

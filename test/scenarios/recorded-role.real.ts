@@ -38,7 +38,9 @@ test("recorded shells on a real API server", async (t) => {
   const cluster = await startTestCluster();
   const admin = (words: string) => output(cluster.kubectl("admin", ...words.split(" ")));
   const apply = (items: readonly object[]) =>
-    output(cluster.kubectlWithInput("admin", JSON.stringify({ apiVersion: "v1", kind: "List", items }), "apply", "-f", "-"));
+    output(
+      cluster.kubectlWithInput("admin", JSON.stringify({ apiVersion: "v1", kind: "List", items }), "apply", "-f", "-"),
+    );
 
   for (const name of [namespace, elsewhere, home]) {
     await createNamespace(cluster, name);
@@ -75,7 +77,12 @@ test("recorded shells on a real API server", async (t) => {
   const enforce = (flags = "") => print(`--enforce ${namespace} --exempt test-bed:kwok --refuse-exec${flags}`);
 
   /** With the bot's token, as the bot opens a shell. Returns why it did not start. */
-  const open = async ({ role = "recorded:console", pod = "cart-0", inside = namespace, shellId = "sh-2222222" } = {}) => {
+  const open = async ({
+    role = "recorded:console",
+    pod = "cart-0",
+    inside = namespace,
+    shellId = "sh-2222222",
+  } = {}) => {
     const person = { name: "ana", link: linkOf(email, ["engineers"]) };
     const asHolder = clusters.as({ kind: "person", person, role }).get("production");
     const start = await asHolder.terminal({
@@ -96,25 +103,31 @@ test("recorded shells on a real API server", async (t) => {
     });
 
   for (const form of ["--no-constrained", "--constrained"])
-    await t.test(`Guarantee (access): With ${form}, a recorded role's group opens shells only in the role's pods`, async () => {
-      await print(`--namespaces ${namespace},${home} ${form}`);
-      await waitFor(open, passed);
-      assert.match(await open({ role: "recorded:cart-only" }), passed);
+    await t.test(
+      `Guarantee (access): With ${form}, a recorded role's group opens shells only in the role's pods`,
+      async () => {
+        await print(`--namespaces ${namespace},${home} ${form}`);
+        await waitFor(open, passed);
+        assert.match(await open({ role: "recorded:cart-only" }), passed);
 
-      for (const other of [
-        { role: null },
-        { role: "recorded:plain" },
-        { role: "recorded:cart-only", pod: "other" },
-        { inside: elsewhere },
-      ])
-        assert.match(await open(other), forbidden, JSON.stringify(other));
-    });
+        for (const other of [
+          { role: null },
+          { role: "recorded:plain" },
+          { role: "recorded:cart-only", pod: "other" },
+          { inside: elsewhere },
+        ])
+          assert.match(await open(other), forbidden, JSON.stringify(other));
+      },
+    );
 
   await t.test("doctor finds the namespaces of each role", async () => {
     const inspected = await inspectCluster(config.clusters[0], means);
     const findings = await checkRecordedRoles({ config, clusters: [inspected] }).finally(inspected.close);
     const saw = `ok: The cluster lets the bot open its shells in ${namespace}, ${home}.`;
-    assert.deepEqual(findings.map(({ level, saw }) => `${level}: ${saw}`), [saw, saw]);
+    assert.deepEqual(
+      findings.map(({ level, saw }) => `${level}: ${saw}`),
+      [saw, saw],
+    );
   });
 
   await link(place, { issuer: signIn.idp.issuer, who: [ana, ben] });
@@ -152,7 +165,14 @@ test("recorded shells on a real API server", async (t) => {
     await waitFor(ownKubectl, byWebhook);
 
     await place.stopBot();
-    const target = { cluster: "production", namespace, pod: "cart-0", podUid: "u", container: "cart-0", command: ["sh"] };
+    const target = {
+      cluster: "production",
+      namespace,
+      pod: "cart-0",
+      podUid: "u",
+      container: "cart-0",
+      command: ["sh"],
+    };
     const [first, second] = await withStore(directory, async (store) => {
       const wanted = { grant, clusterUser, target, now: Date.now() };
       return [await storeOpenShell(store, wanted), await storeOpenShell(store, wanted)];

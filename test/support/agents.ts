@@ -134,7 +134,10 @@ function personOf(user: string): DirectoryPerson {
 }
 
 /** The rows that `/ops login` leaves, written before the bot opens its store. */
-export async function link(testEnv: BotEnv, { issuer, who }: { readonly issuer: string; readonly who: readonly string[] }) {
+export async function link(
+  testEnv: BotEnv,
+  { issuer, who }: { readonly issuer: string; readonly who: readonly string[] },
+) {
   const means = { clock: systemClock, random: randomBytes, log: silent, seal: hashRecord };
   const store = await openStore({ directory: join(testEnv.directory, "data"), ...means });
   const times = { linkedAt: Date.now(), seenAt: Date.now(), steppedUpAt: null };

@@ -1,11 +1,16 @@
 // Starts a bot with recorded roles, and stores shells as the bot does right before it opens their streams.
 import type { RequestId } from "../../src/core/ids.ts";
-import type { Shell } from "../../src/core/records/shell.ts";
 import type { Store } from "../../src/core/ports/store.ts";
+import type { Shell } from "../../src/core/records/shell.ts";
 import { plainEvent } from "../../src/dispatch/audit-events.ts";
 import { oneApproval } from "./chat.ts";
 
-const execRule = (more: object = {}) => ({ apiGroups: [""], resources: ["pods/exec"], verbs: ["create", "get"], ...more });
+const execRule = (more: object = {}) => ({
+  apiGroups: [""],
+  resources: ["pods/exec"],
+  verbs: ["create", "get"],
+  ...more,
+});
 
 const roles = [
   { name: "console", title: "Open a recorded shell", recorded: true, maxFor: "1h" },

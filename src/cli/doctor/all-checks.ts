@@ -1,5 +1,4 @@
 import { checkAccounts } from "./accounts.ts";
-import { checkRecordedRoles } from "./recorded-roles.ts";
 import { checkAgentTokens } from "./agent-tokens.ts";
 import { checkArchive } from "./archive.ts";
 import { checkAuditLog } from "./audit-log.ts";
@@ -33,6 +32,7 @@ import { checkPodCommands } from "./pod-commands.ts";
 import { checkProtectedNamespaces } from "./protected-namespaces.ts";
 import { checkPublicServers } from "./public-servers.ts";
 import { checkQueue } from "./queue.ts";
+import { checkRecordedRoles } from "./recorded-roles.ts";
 import { checkRendering } from "./rendering.ts";
 import { checkRights } from "./rights.ts";
 import { checkScopes } from "./scopes.ts";

@@ -1,6 +1,5 @@
 // Checks that a cluster refuses `kubectl exec` where the bot offers commands in pods, and the reverse.
 
-import { listRecordedRoles } from "./recorded-roles.ts";
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
 import { at, type JsonObject } from "../../core/json/json.ts";
 import { botObjectName } from "../../core/kube/installation.ts";
@@ -10,6 +9,7 @@ import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts"
 import { admissionApiVersion } from "../../kubernetes/enforcement.ts";
 import { recordedShellsAnnotation, streamRulesName } from "../../kubernetes/streams/rules.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
+import { listRecordedRoles } from "./recorded-roles.ts";
 
 export const checkEnforcement: Check = async ({ clusters, config }) => {
   const findings = clusters.map(async (inspected) => {

@@ -1,9 +1,9 @@
 // Checks that each cluster has the recorded roles, and lets the bot open their shells.
 
-import { isRecordedRole } from "../../core/records/recorded-access.ts";
 import type { Config } from "../../core/config/config.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { rulesOf, sameRules } from "../../core/kube/compare-rules.ts";
+import { isRecordedRole } from "../../core/records/recorded-access.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { clusterRole, rbac } from "../../kubernetes/rbac-objects.ts";
@@ -53,7 +53,11 @@ async function checkRole(cluster: InspectedCluster, role: RecordedRole): Promise
   return warn(topic, saw, `Only people who may run kubectl exec themselves can get the role. ${hint}`);
 }
 
-async function mayOpenShells(cluster: InspectedCluster, role: RecordedRole, namespace: string | null): Promise<boolean> {
+async function mayOpenShells(
+  cluster: InspectedCluster,
+  role: RecordedRole,
+  namespace: string | null,
+): Promise<boolean> {
   const [access] = expandRules(role.rules, namespace);
   return access !== undefined && (await cluster.may(access, role.group, [role.group])) === true;
 }

@@ -1,5 +1,5 @@
 // Sets up apply, delete, grant and exec in a cluster: names the rights that each gives the bot, and writes its rules.
-import { addRecordedRole, recordedRoleStep, requireShellSetup } from "./shells.ts";
+
 import { isDeepStrictEqual } from "node:util";
 import { at, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { formatList } from "../../core/text/format-list.ts";
@@ -23,6 +23,7 @@ import {
 import { type Approvals, allGroups, detectStartingPolicy, requireSignedInApprovers, rulesPath } from "./policies.ts";
 import type { Choice, Questions } from "./questions.ts";
 import type { InitContext } from "./run.ts";
+import { addRecordedRole, recordedRoleStep, requireShellSetup } from "./shells.ts";
 
 const choices: readonly Choice<Job>[] = [
   { value: "apply", label: "Apply manifests", hint: "untick it if manifests come from Git" },
@@ -195,7 +196,12 @@ const stepsByHand: Readonly<Record<Job, string>> = {
 };
 
 /** Under unknown rules, a new role or right could be usable without an approval. So nothing is written. */
-function formatOwnRules(draft: Draft, jobs: readonly Job[], clusters: readonly string[], steps = jobs.map((job) => stepsByHand[job])): string {
+function formatOwnRules(
+  draft: Draft,
+  jobs: readonly Job[],
+  clusters: readonly string[],
+  steps = jobs.map((job) => stepsByHand[job]),
+): string {
   const rules = clusters.flatMap((cluster) => {
     const scope = jobScope(draft, cluster, 1);
     return [

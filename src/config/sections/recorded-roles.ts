@@ -2,8 +2,8 @@
 
 import type { Config } from "../../core/config/config.ts";
 import type { Problem } from "../../core/config/settings.ts";
-import { sameRules } from "../../core/kube/compare-rules.ts";
 import type { Json } from "../../core/json/json.ts";
+import { sameRules } from "../../core/kube/compare-rules.ts";
 import type { RightsRule } from "../../core/kube/rights.ts";
 import type { RoleConfig } from "../../core/records/access.ts";
 import { shellRules } from "../../core/records/recorded-access.ts";

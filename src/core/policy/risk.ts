@@ -11,7 +11,8 @@ export const riskKinds = {
   "rbac-change": "Roles or bindings change, or what decides rights in their place.",
   "rbac-escalation":
     "A role lets its holder escalate: escalate, bind, impersonate, wildcards, secrets, token or node proxy.",
-  "open-streams": "A role holds exec, attach, port-forward or proxy, whose open streams outlive the grant. A recorded role does not have this risk.",
+  "open-streams":
+    "A role holds exec, attach, port-forward or proxy, whose open streams outlive the grant. A recorded role does not have this risk.",
   "membership-change": "Somebody becomes or is no longer a member of something in another system.",
   "admission-webhook": "An admission webhook or admission policy changes.",
   "api-extension": "A CustomResourceDefinition or APIService changes.",

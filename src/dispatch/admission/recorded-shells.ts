@@ -52,7 +52,5 @@ function isStreamOf({ target, clusterUser }: Shell, stream: ClaimedStream): bool
 
 async function isOpenInLog({ audit }: Store, { id, grant }: Shell): Promise<boolean> {
   const records = await audit.list({ request: grant, code: "shell.opened", limit: 10_000 });
-  return records.some(
-    ({ outcome, details }) => outcome === "ok" && details.shell === id,
-  );
+  return records.some(({ outcome, details }) => outcome === "ok" && details.shell === id);
 }

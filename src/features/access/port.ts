@@ -1,7 +1,5 @@
 // Implements the `Grants` port, through which verbs list, end and shorten temporary access.
 
-import { requireCluster } from "../../kubernetes/live/live.ts";
-import { checkRecordedPlace } from "./model/recorded/check-place.ts";
 import { isVetoer } from "../../approvals/quorum/counting-votes.ts";
 import { isNamedByNeed } from "../../approvals/quorum/quorum.ts";
 import { grantOverRefusal, noSuchGrant } from "../../changes/grants/hand-over.ts";
@@ -15,9 +13,10 @@ import { clusterConfig } from "../../dispatch/api/plans.ts";
 import { isUnsuspended } from "../../dispatch/api/temporary-changes.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
-
+import { requireCluster } from "../../kubernetes/live/live.ts";
 import { checkMayEndGrant } from "./model/may-end.ts";
 import type { EndGrantOptions, Grants } from "./model/port.ts";
+import { checkRecordedPlace } from "./model/recorded/check-place.ts";
 import { findOthersWithUser } from "./shared-user.ts";
 import { shortenGrant } from "./shorten.ts";
 import { changeGrant } from "./store-grant.ts";

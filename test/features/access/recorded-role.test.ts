@@ -1,12 +1,12 @@
 // Tests the grant of a recorded role from its offer to its end, and what the webhook admits for it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { minuteMs } from "../../../src/core/time/duration.ts";
 import { escapedText } from "../../../src/core/verbs/command-text.ts";
 import { findRecordedGrant } from "../../../src/dispatch/admission/recorded-grants.ts";
+import { isStreamAdmitted } from "../../../src/dispatch/admission/streams.ts";
 import { versionMismatch } from "../../../src/dispatch/known-version.ts";
 import { grantRecords } from "../../../src/features/access/cluster-records.ts";
-import { isStreamAdmitted } from "../../../src/dispatch/admission/streams.ts";
-import { minuteMs } from "../../../src/core/time/duration.ts";
 import { startAgentTestEnv } from "../../support/agents.ts";
 import { approve, idOf, messageText, requestChange, sendCommand, waitForCardText } from "../../support/chat.ts";
 import { waitForDirectMessage } from "../../support/grants.ts";
@@ -131,13 +131,18 @@ test("a recorded role", async (t) => {
 
     const message = await direct(/You have console/);
     assert.match(message, /Your shells are recorded, and cut when it ends/);
-    assert.ok(message.includes("countersign ops kubectl exec -it cart-0 -c app -n shop --cluster production -- bash -l"));
+    assert.ok(
+      message.includes("countersign ops kubectl exec -it cart-0 -c app -n shop --cluster production -- bash -l"),
+    );
   });
 
   await t.test("is listed, and not given twice", async () => {
     for (const line of ["grants", "temporary"]) assert.match(await say(line), /console in shop on production/, line);
     assert.match(await say("grant me console on shop for 10m"), /already has console in shop/);
-    assert.match(await say("kubectl exec -it sts/cart -n shop -- sh"), /countersign ops kubectl exec -it statefulset\/cart .*You already have console/s);
+    assert.match(
+      await say("kubectl exec -it sts/cart -n shop -- sh"),
+      /countersign ops kubectl exec -it statefulset\/cart .*You already have console/s,
+    );
     assert.match(await say(`kubeconfig ${id}`), /has no kubeconfig/);
     for (const line of [`request ${id}`, `audit ${id}`, "changes -n shop"])
       assert.doesNotMatch(await say(line), /rolebinding|undefined/i, line);
@@ -150,30 +155,36 @@ test("a recorded role", async (t) => {
         assert.equal(await find(other), null, JSON.stringify(other));
     });
 
-    await t.test("Guarantee (access): The webhook admits a recorded stream once, and never the holder's kubectl", async () => {
-      const shell = await open(id);
-      for (const other of [
-        { groups: [] },
-        { groups: ["countersign:approved:exec", "countersign:approved:recorded:cart-only"] },
-        { user: "mallory" },
-        { cluster: "staging" },
-        { pod: "cart-1" },
-        { namespace: "data" },
-        { subresource: "attach" },
-        { container: "other" },
-        { command: ["sh", "-c", "id"] },
-        { tty: false },
-        { stdin: false },
-      ])
-        assert.equal(await isAdmitted(shell, other), false, JSON.stringify(other));
-      for (const claim of ["", "sh-zzzzzzz"]) assert.equal(await isAdmitted(claim), false, claim);
-      assert.equal(await isAdmitted(id, { groups: [group, "countersign:approved:exec"] }), false);
+    await t.test(
+      "Guarantee (access): The webhook admits a recorded stream once, and never the holder's kubectl",
+      async () => {
+        const shell = await open(id);
+        for (const other of [
+          { groups: [] },
+          { groups: ["countersign:approved:exec", "countersign:approved:recorded:cart-only"] },
+          { user: "mallory" },
+          { cluster: "staging" },
+          { pod: "cart-1" },
+          { namespace: "data" },
+          { subresource: "attach" },
+          { container: "other" },
+          { command: ["sh", "-c", "id"] },
+          { tty: false },
+          { stdin: false },
+        ])
+          assert.equal(await isAdmitted(shell, other), false, JSON.stringify(other));
+        for (const claim of ["", "sh-zzzzzzz"]) assert.equal(await isAdmitted(claim), false, claim);
+        assert.equal(await isAdmitted(id, { groups: [group, "countersign:approved:exec"] }), false);
 
-      const answers = await Promise.all([1, 2, 3].map(() => isAdmitted(shell)));
-      assert.deepEqual(answers.toSorted(), [false, false, true]);
-      const admitted = await store.audit.list({ request: id, code: "stream.admitted", limit: 10 });
-      assert.deepEqual(admitted.map(({ details }) => details.shell), [shell]);
-    });
+        const answers = await Promise.all([1, 2, 3].map(() => isAdmitted(shell)));
+        assert.deepEqual(answers.toSorted(), [false, false, true]);
+        const admitted = await store.audit.list({ request: id, code: "stream.admitted", limit: 10 });
+        assert.deepEqual(
+          admitted.map(({ details }) => details.shell),
+          [shell],
+        );
+      },
+    );
 
     await t.test("a stored shell or grant is not enough without the audit log", async () => {
       for (const more of [{ isLogged: false }, { state: "confirmed" }, { leaseUntil: clock.now() }, { openedAt: 0 }])
@@ -227,7 +238,9 @@ test("a recorded role", async (t) => {
   await t.test("is shortened and revoked", async () => {
     const asked = await requestChange(testEnv, ana, "grant me console on shop for 1h because of an alarm");
     await say(`shorten ${idOf(asked)} to 20m`, ben);
-    const shortened = await testEnv.card(({ text }) => /waits to be approved.*for 20m|for 20m.*waits to be approved/.test(text));
+    const shortened = await testEnv.card(({ text }) =>
+      /waits to be approved.*for 20m|for 20m.*waits to be approved/.test(text),
+    );
     await approve(testEnv, ben, shortened);
     await waitForCardText(testEnv, shortened, /is done and verified/);
     assert.match(await say(`revoke ${idOf(asked)}`), /is revoked.*cut within ten seconds/s);

@@ -1,11 +1,11 @@
 // Reads an installed admission policy of `countersign rbac --enforce`: what it refuses, where, and to whom. Pure.
 // Its name proves nothing, so its decision is compared with the one that this version prints.
 
-import type { Installation } from "../../../core/kube/installation.ts";
-import { orIsRecordedShell } from "../../../kubernetes/streams/rules.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { Installation } from "../../../core/kube/installation.ts";
 import { notExemptExpression } from "../../../kubernetes/enforcement.ts";
 import { withoutBotAccount } from "../../../kubernetes/grants/removers.ts";
+import { orIsRecordedShell } from "../../../kubernetes/streams/rules.ts";
 
 export interface InstalledPolicy {
   /** Where it refuses, and where it only warns or audits. */

@@ -1,8 +1,8 @@
 // Finds, for `can-i grant`, what would refuse the command although the policy allows it.
 
-import { distinctBy } from "../../../core/lists.ts";
 import { findAccessRole } from "../../../changes/grants/catalogue-role.ts";
 import { checkGrantLength, chooseCredential } from "../../../changes/grants/grant-time.ts";
+import { distinctBy } from "../../../core/lists.ts";
 import type { Place, Question } from "../../../core/policy/policy.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { SimulatedCommand } from "../../../core/ports/requests.ts";

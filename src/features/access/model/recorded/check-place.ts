@@ -32,7 +32,8 @@ export async function checkRecordedPlace(
   const rules = await readRoleRules(cluster, role, namespace);
   if (isRefusal(rules)) return rules;
 
-  const lacking = (await checkGroupBound(cluster, wish, { rules, group })) ?? (await checkSeesPods(cluster, wish, rules));
+  const lacking =
+    (await checkGroupBound(cluster, wish, { rules, group })) ?? (await checkSeesPods(cluster, wish, rules));
   if (lacking !== null) return lacking;
 
   const enforced = await grants.enforcement(name, namespace);

@@ -1,9 +1,9 @@
 // Plans the grant of a recorded role. It has no objects: the bot opens each shell as the holder, in an approved group.
 
-import { expandRules } from "../../../../core/kube/compare-rules.ts";
 import type { DraftParts } from "../../../../changes/drafts/change.ts";
 import { type GrantKinds, grantKinds, recordedGrantChange } from "../../../../changes/grants/grant-objects.ts";
 import type { ClusterName } from "../../../../core/ids.ts";
+import { expandRules } from "../../../../core/kube/compare-rules.ts";
 import type { Installation } from "../../../../core/kube/installation.ts";
 import type { Cluster } from "../../../../core/ports/clusters.ts";
 import type { Beneficiary, PlannedAccess } from "../../../../core/records/access.ts";
