@@ -11,7 +11,7 @@ import type { Deps } from "../deps.ts";
 import { isApprovedDigest } from "./approved-digest.ts";
 import { isActiveInLog } from "./grants.ts";
 
-export interface WantedShell {
+interface WantedShell {
   /** The holder's Slack user id. */
   readonly userId: string;
   readonly cluster: string;

@@ -5,5 +5,4 @@ export {
   isOtherCluster,
   type RecordedGrant,
   readRecordedGrant,
-  type WantedShell,
 } from "../admission/recorded-grants.ts";

@@ -26,6 +26,12 @@ export interface Offer {
   readonly choices: readonly Choice[];
 }
 
+interface OfferedRequest {
+  readonly request: string;
+  readonly afterwards: string;
+  readonly choice: Choice;
+}
+
 type OfferPorts = Pick<Ports, "clusters" | "grants" | "policy">;
 
 /** A recorded role comes first. Another one is offered too, since not everybody has the program for recorded shells. */
@@ -49,16 +55,16 @@ export async function fillInGrant(
   const [held] = serving.flatMap((candidate) => active.filter((grant) => isGrantOf(grant, candidate, cluster)));
   if (held !== undefined) return offerHeld(held, { ...line, namespace });
 
-  const offers: Offer[] = [];
+  const offers: OfferedRequest[] = [];
   for (const candidates of [recorded, others]) {
     const first = isRefusal(candidates) ? null : await findAllowed(ports, candidates, { cluster, context });
     if (first !== null) offers.push(offerRequest(first, located, context));
   }
   if (offers.length === 0) return refuseByPolicy([...new Set(serving.map(({ role }) => role.name))], located);
 
-  const notFound = located.notFound && `${located.notFound} was not found with your rights, so check that name.`;
-  const lines = [...new Set([...offers.flatMap(({ hint }) => hint.split("\n")), ...(notFound ? [notFound] : [])])];
-  return { hint: lines.join("\n"), choices: offers.flatMap(({ choices }) => choices) };
+  const lines = [...offers.map(({ request }) => request), ...new Set(offers.map(({ afterwards }) => afterwards))];
+  if (located.notFound !== null) lines.push(`${located.notFound} was not found with your rights, so check that name.`);
+  return { hint: lines.join("\n"), choices: offers.map(({ choice }) => choice) };
 }
 
 async function findAllowed(
@@ -112,7 +118,7 @@ function offerHeld(grant: Grant, line: StreamLine): Offer {
   return { hint, choices: [], ...(findObstacle(line) === null && { excerpt: formatHolderLine(grant, line) }) };
 }
 
-function offerRequest(candidate: ServingRole, located: LocatedLine, { reason }: CommandContext): Offer {
+function offerRequest(candidate: ServingRole, located: LocatedLine, { reason }: CommandContext): OfferedRequest {
   const { role, credential, namespace } = candidate;
   const line = { ...located.line, namespace: namespace === null ? located.namespace : null };
   const obstacle = findObstacle(line);
@@ -124,11 +130,14 @@ function offerRequest(candidate: ServingRole, located: LocatedLine, { reason }: 
     ...(reason ? [`because ${reason.replaceAll("`", "")}`] : []),
   ].join(" ");
   const isRecorded = credential === "recorded";
-  const hint = [
-    `${isRecorded ? "For a recorded shell" : "To use kubectl yourself"}, request ${role.name} (${role.title}): \`/ops ${command}\``,
-    obstacle === null
-      ? "Once it is approved, you get the line to run."
-      : `Once it is approved, run your own line${isRecorded ? " after “countersign ops”" : ""}. The bot does not repeat it, because it has ${obstacle}.`,
-  ].join("\n");
-  return { hint, choices: [{ label: `Request ${role.name} for ${length}`, command: escapedText(command) }] };
+  const purpose = isRecorded ? "For a recorded shell" : "To use kubectl yourself";
+  const ownLine = isRecorded ? "your own line after “countersign ops”" : "your own line";
+  return {
+    request: `${purpose}, request ${role.name} (${role.title}): \`/ops ${command}\``,
+    afterwards:
+      obstacle === null
+        ? "Once it is approved, you get the line to run."
+        : `Once it is approved, run ${ownLine}. The bot does not repeat it, because it has ${obstacle}.`,
+    choice: { label: `Request ${role.name} for ${length}`, command: escapedText(command) },
+  };
 }
