@@ -83,7 +83,7 @@ test("recorded shells on a real API server", async (t) => {
     inside = namespace,
     shellId = "sh-2222222",
   } = {}) => {
-    const person = { name: "ana", link: linkOf(email, ["engineers"]) };
+    const person = { name: "ana", account: { userId: ana }, link: linkOf(email, ["engineers"]) };
     const asHolder = clusters.as({ kind: "person", person, role }).get("production");
     const start = await asHolder.terminal({
       pod: { cluster: "production", kind: await asHolder.kindOf("pods"), namespace: inside, name: pod },
