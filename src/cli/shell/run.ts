@@ -9,7 +9,7 @@ import { type RelayEnd, relay } from "./relay.ts";
 import { resetScreen, say, type Terminal } from "./terminal.ts";
 
 /** A shell that exits gives its own code. These two are rare among those, and `docker exec` and `ssh` use them alike. */
-export const shellExitCodes = { notOpened: 125, cut: 255 } as const;
+const shellExitCodes = { notOpened: 125, cut: 255 } as const;
 
 const stopSignals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 const retryMs = 2_000;
@@ -28,6 +28,8 @@ export async function runShell(command: ShellCommand, terminal: Terminal): Promi
   // These listeners stay, because a terminal that is gone also fails the last writes.
   for (const stream of [terminal.input, terminal.output, terminal.errors])
     stream.on("error", () => stop.abort(shellExitCodes.cut));
+  // Lines that are typed during the wait may be meant for this machine, so they are read and dropped.
+  terminal.input.once("end", () => stop.abort(shellExitCodes.cut)).resume();
 
   try {
     return report(terminal, await relayUntilEnd(command, terminal, stop.signal), stop.signal);
@@ -38,6 +40,7 @@ export async function runShell(command: ShellCommand, terminal: Terminal): Promi
     say(terminal, error.message);
     return shellExitCodes.notOpened;
   } finally {
+    terminal.input.pause();
     for (const { name, listener } of listeners) terminal.signals.off(name, listener);
   }
 }
