@@ -226,6 +226,7 @@ export const approvalPhrases: PhraseTable = {
     synonyms: "signin authenticate reauthenticate",
     samples: ["sign|log me in", "sign_in|log_in", "refresh my groups", "link account"],
   },
+  "login shell": { samples: ["confirm shell code"] },
   logout: { synonyms: "signout logoff", samples: ["sign|log me out", "sign_out|log_out"] },
   unlink: { samples: ["sign|log PERSON out", "kill|end|revoke PERSON sign-in|login"] },
   passkeys: { samples: ["my|list|which passkey"] },
