@@ -1,7 +1,7 @@
 // Describes a change of a Helm release for the policy and the digest.
 
 import { fullName } from "../core/kube/kube.ts";
-import type { ReleaseChange } from "../core/records/helm.ts";
+import { formatRun, type ReleaseChange } from "../core/records/helm.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { displayedChange } from "../core/records/plan.ts";
 import { visible } from "../core/text/visible.ts";
@@ -11,9 +11,10 @@ import { fieldLines, objectView } from "./object.ts";
 
 /** What is done to the release, apart from its objects. */
 export function releaseMeaning(change: ReleaseChange) {
-  const { cluster, namespace, name, action, from, base, set, fingerprint, chart } = change;
+  const { cluster, namespace, name, action, from, base, set, fingerprint, chart, keepsHistory, skipsHooks } = change;
   const pinned = chart === undefined ? {} : { chart: { ...chart } };
-  return { kind: "release", cluster, namespace, name, action, from, base, set, fingerprint, ...pinned };
+  const flags = { ...(keepsHistory && { keepsHistory }), ...(skipsHooks && { skipsHooks }) };
+  return { kind: "release", cluster, namespace, name, action, from, base, set, fingerprint, ...pinned, ...flags };
 }
 
 export const chartLines = ({ chart }: ReleaseChange): readonly string[] =>
@@ -27,7 +28,7 @@ export const chartAndHookLines = (change: ReleaseChange): readonly string[] => [
 export function releaseView(change: ReleaseChange): ChangeView {
   const { cluster, namespace, action, from, objects } = change;
   const name = `Helm release ${cluster}:${namespace}/${change.name}`;
-  const exactName = `${name} (revision ${from.revision})`;
+  const exactName = action === "install" ? `${name} (new)` : `${name} (revision ${from.revision})`;
   const meaning = releaseMeaning(change);
   return {
     name,
@@ -37,7 +38,7 @@ export function releaseView(change: ReleaseChange): ChangeView {
     typed: change.name,
     holdsSecrets: false,
     lines: () => [...chartAndHookLines(change), ...objects.flatMap(objectLines)],
-    call: () => ({ content: meaning, summary: `helm ${action} at revision ${from.revision}` }),
+    call: () => ({ content: meaning, summary: formatRun(change) }),
     places: ({ environmentOf }) => change.places.map((place) => ({ ...place, environment: environmentOf(cluster) })),
     content: (context) => ({ ...meaning, objects: objects.map((object) => objectView(object).content(context)) }),
     risks: () => [],

@@ -61,7 +61,7 @@ export async function makePlan(config: Config, input: PlanInput): Promise<PlanRe
   const manifests = openManifests(manifestLimits(config));
   try {
     return await withClusters(config, async ({ clusters, hasTagKey }) => {
-      const systems = isHelmUpgrade(parsed.action)
+      const systems = readsCharts(parsed.action)
         ? openSystems([helmRepositories], config, (name) => input.env[name])
         : noSystems;
       // Whoever has the kubeconfig can read all that a plan shows.
@@ -130,11 +130,11 @@ const cliPorts: ReadonlySet<string> = new Set([
   "pastChanges",
 ]);
 
-/** A Helm upgrade needs no outside system except chart repositories, and only reads them. */
-const isHelmUpgrade = ({ name }: AnyAction): boolean => name === "helm upgrade";
+/** These need no outside system except chart repositories, and only read them. */
+const readsCharts = ({ name }: AnyAction): boolean => name === "helm upgrade" || name === "helm install";
 
 const canPlanInCli = (action: AnyAction): boolean =>
-  action.kind === "change" && (isHelmUpgrade(action) || action.needs.every((name) => cliPorts.has(name)));
+  action.kind === "change" && (readsCharts(action) || action.needs.every((name) => cliPorts.has(name)));
 
 function withManifest({ parsed, manifest }: PlanInput): Parsed | Refusal {
   const { action, typed } = parsed;

@@ -3,6 +3,7 @@
 import { isPluginChange, namesPlugin } from "../../core/config/plugins.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, PolicyRequester, Question, Rule } from "../../core/policy/policy.ts";
+import { addsOrRemovesRelease } from "../../core/records/helm.ts";
 import { recordingVerb } from "../../core/records/recording.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { combineConditions } from "../policy/condition.ts";
@@ -36,7 +37,10 @@ export function mayPermit({ effect, match }: Rule, verb: Verb): boolean {
   if (effect.kind === "deny") return false;
   if (verb.system !== undefined && !isForSystems(match) && !namesPlugin(match.verbs, verb.system)) return false;
   const mustBeNamed =
-    verb.runsText !== undefined || isPluginChange(verb.name, verb.kind) || verb.name === recordingVerb;
+    verb.runsText !== undefined ||
+    isPluginChange(verb.name, verb.kind) ||
+    verb.name === recordingVerb ||
+    addsOrRemovesRelease(verb.name);
   return !mustBeNamed || match.verbs.includes(verb.name);
 }
 

@@ -10,7 +10,7 @@ import type { Place, Question } from "../../core/policy/policy.ts";
 import { longSqlRisks } from "../../core/policy/risk.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { isEnrolment } from "../../core/records/enrolment.ts";
-import { helmUpgradeVerb, isEditViaHelm } from "../../core/records/helm.ts";
+import { addsOrRemovesRelease, helmUpgradeVerb, isEditViaHelm } from "../../core/records/helm.ts";
 import { findRunbookChange, objectChanges, type Plan, settingChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
@@ -193,7 +193,8 @@ export function checkBreakGlassScope(rule: BreakGlass, question: Question, title
   const risk = question.risks.find((kind) => rule.exceptRisks.includes(kind));
   if (risk !== undefined)
     return forbidden(`Break-glass can't be used for changes with the risk ${risk}.`, "Wait for its approvals.");
-  if (pluginOfVerb(question.verb) !== null && !rule.match.verbs.includes(question.verb))
+  const mustBeListed = pluginOfVerb(question.verb) !== null || addsOrRemovesRelease(question.verb);
+  if (mustBeListed && !rule.match.verbs.includes(question.verb))
     return forbidden(
       `Break-glass can't run ${question.verb} unless its “when.verbs” lists it.`,
       "Wait for its approvals.",

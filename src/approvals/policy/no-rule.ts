@@ -3,6 +3,7 @@
 import { pluginOfVerb } from "../../core/config/plugins.ts";
 import type { Place, PolicyRequester, Question } from "../../core/policy/policy.ts";
 import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
+import { addsOrRemovesRelease } from "../../core/records/helm.ts";
 import { recordingVerb } from "../../core/records/recording.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
 import { plural } from "../../core/text/plural.ts";
@@ -59,6 +60,8 @@ function formatNamingRule(question: Question, text: RunsText | undefined): strin
   if (question.verb === recordingVerb) return ` Only a rule with “verbs: ${recordingVerb}” permits this.`;
   if (text === undefined) {
     const named = findNamedRisk(question);
+    if (addsOrRemovesRelease(question.verb))
+      return ` Only a rule with “verbs: ${question.verb}${named === undefined ? "" : `, risks: ${named}`}” permits this.`;
     return named === undefined ? "" : ` Only a rule with “risks: ${named}” permits this.`;
   }
 

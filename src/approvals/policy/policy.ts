@@ -1,6 +1,7 @@
 // The policy engine: decides a question as allow, deny or approvals, with a tree of reasons.
 
-import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
+import type { Decision, Policy, Question, StepQuestion } from "../../core/policy/policy.ts";
+import { formatList } from "../../core/text/format-list.ts";
 import { withBreakGlass } from "./break-glass-decision.ts";
 import { decideByRules } from "./by-rules.ts";
 import { withAffected } from "./decide-affected.ts";
@@ -31,19 +32,34 @@ export function decidePolicy(policy: Policy, question: Question): Decision {
 function decideWithSteps(policy: Policy, question: Question): Decision {
   if (question.steps === undefined) return decideOne(policy, question);
   const unfrozen = { ...policy, freezes: [] };
-  return stepQuestions(question).reduce(
-    (combined, step) => {
-      const decision = decideOne(step.at === undefined ? policy : unfrozen, step);
-      if (step.sideEffect !== undefined)
-        return mergeDecisionPart(combined, decision, `${step.sideEffect}, which counts as “${step.verb}”. `);
-      const isSamePlan = step.step === step.verb && step.typed === question.typed && step.typed !== undefined;
-      return isSamePlan
-        ? mergeDecisionPart(combined, decision, formatCountsAs(question, step))
-        : mergeStepDecision(combined, decision, step.step);
-    },
-    decideOne(policy, question),
-  );
+  const own = decideOne(policy, question);
+  const steps = stepQuestions(question).map((step) => ({
+    step,
+    decision: decideOne(step.at === undefined ? policy : unfrozen, step),
+  }));
+  const isSamePlan = ({ step, verb, typed }: StepQuestion): boolean =>
+    step === verb && typed === question.typed && typed !== undefined;
+
+  const whole = steps.reduce((combined, { step, decision }) => {
+    if (step.sideEffect !== undefined)
+      return mergeDecisionPart(combined, decision, `${step.sideEffect}, which counts as “${step.verb}”. `);
+    return isSamePlan(step)
+      ? mergeDecisionPart(combined, decision, formatCountsAs(question, step))
+      : mergeStepDecision(combined, decision, step.step);
+  }, own);
+  if (own.kind === "deny" || !lacksRule(whole)) return whole;
+
+  // Otherwise an admin would learn of each missing verb only after adding the one before.
+  const denied = steps.filter(({ decision }) => decision.kind === "deny");
+  const lacking = denied.filter(({ step, decision }) => isSamePlan(step) && lacksRule(decision));
+  const others = new Set(lacking.map(({ step }) => step.verb).filter((verb) => verb !== denied[0]?.step.verb));
+  if (others.size === 0) return whole;
+  const names = formatList([...others].map((verb) => `“${verb}”`));
+  return { ...whole, reason: `${whole.reason} It also counts as ${names}, which no rule allows there either.` };
 }
+
+const lacksRule = (decision: Decision): decision is Extract<Decision, { kind: "deny" }> =>
+  decision.kind === "deny" && decision.code === "no-rule";
 
 function decideOne(policy: Policy, question: Question): Decision {
   const ofPasskeys = decidePasskeys(policy, question);

@@ -5,6 +5,7 @@ import { getOwn } from "../../core/get-own.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { checkPodCommandsOpen, execVerb } from "../../core/policy/pod-commands.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
+import { addsOrRemovesRelease } from "../../core/records/helm.ts";
 import { recordingVerb } from "../../core/records/recording.ts";
 import { sqlTraits, sqlVerb } from "../../core/records/sql.ts";
 import type { RunsText } from "../../core/verbs/verb-traits.ts";
@@ -17,10 +18,13 @@ export const findRunsText = ({ verbs }: Pick<Policy, "verbs">, verb: string): Ru
 
 /**
  * The bot can't tell what such a text or a plugin's change does, or what a recording shows. So only a rule that lists the
- * verb permits it.
+ * verb permits it. The same holds for adding or removing a whole Helm release.
  */
 export const mustBeNamed = (policy: Policy, { verb, verbKind }: Pick<Question, "verb" | "verbKind">): boolean =>
-  findRunsText(policy, verb) !== undefined || isPluginChange(verb, verbKind) || verb === recordingVerb;
+  findRunsText(policy, verb) !== undefined ||
+  isPluginChange(verb, verbKind) ||
+  verb === recordingVerb ||
+  addsOrRemovesRelease(verb);
 
 /** Either sign is enough. A question without places only asks whether the person may ever use the verb. */
 export const isFreeText = ({ namedBy, risk }: RunsText, { args, risks, places }: Question): boolean =>

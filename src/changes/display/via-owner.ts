@@ -27,11 +27,7 @@ export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
     diff,
     card: () => ({ kind: "lines", title: exactName, lines: lines() }),
     whole: () => [
-      titledCode(exactName, [
-        `helm ${change.action} with the values of revision ${change.base}`,
-        ...chartAndHookLines(change),
-        ...valueLines(change),
-      ]),
+      titledCode(exactName, [commandLine(change), ...chartAndHookLines(change), ...valueLines(change)]),
       ...[...shown, ...hooks].map(wholeObject),
     ],
     text: () => [exactName, ...chartLines(change), diff()].join("\n"),
@@ -42,6 +38,12 @@ export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
       hooks: hooks.map((hook) => objectDisplay(hook).json()),
     }),
   };
+}
+
+function commandLine({ action, base, keepsHistory, skipsHooks }: ReleaseChange): string {
+  if (action === "install") return "helm install with the chart's default values";
+  if (action !== "uninstall") return `helm ${action} with the values of revision ${base}`;
+  return `helm uninstall${keepsHistory ? " --keep-history" : ""}${skipsHooks ? " --no-hooks" : ""}`;
 }
 
 /** An undo sets an old value, and an edit of a list sets its other items. What was typed is readable in an object too. */

@@ -33,7 +33,8 @@ export const helmRollback = defineChange({
     const approvedRelease = releaseIn(approved);
     const to = findRevision(found, approvedRelease?.base ?? args.revision);
     if (isRefusal(to)) return to;
-    if (to === found.newest)
+    // Going back to an uninstalled revision installs it again.
+    if (to === found.newest && to.status !== "uninstalled")
       return refuse(
         "already-so",
         `${found.title} is at revision ${to.revision} already.`,
@@ -48,7 +49,10 @@ export const helmRollback = defineChange({
         `${found.title} is back at revision ${to.revision} already, as revision ${found.newest.revision}.`,
         `Its revisions: \`/ops helm history ${found.words}\``,
       );
-    const title = `Roll back ${found.title} from revision ${found.newest.revision} to ${to.revision}`;
+    const title =
+      found.newest.status === "uninstalled"
+        ? `Bring back revision ${to.revision} of the uninstalled ${found.title}`
+        : `Roll back ${found.title} from revision ${found.newest.revision} to ${to.revision}`;
     const planned = await planRelease(found, { action: "rollback", base: to.revision, set: {}, next, title });
     if (isRefusal(planned)) return planned;
     const isSame = found.current.fingerprint === next.fingerprint && found.current.chart === next.chart;

@@ -1,27 +1,16 @@
 // `helm upgrade`: changes values of a release, or the version of its chart.
 
-import { helmUpgradeVerb, releaseIn } from "../../core/records/helm.ts";
+import { helmInstallVerb, helmUpgradeVerb, releaseIn } from "../../core/records/helm.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { type Param, parsedFlag, parsedListFlag } from "../../core/verbs/params.ts";
+import { flag, parsedFlag } from "../../core/verbs/params.ts";
 import { readVersion } from "../../features/helm/model/chart-version.ts";
 import { findChangeableRelease, helmAccess } from "../../features/helm/model/plan.ts";
 import { releaseParams } from "../../features/helm/model/release.ts";
-import {
-  hideUnchecked,
-  mergeSettings,
-  readSet,
-  readSetString,
-  type Setting,
-  setExample,
-} from "../../features/helm/model/set-values.ts";
+import { mergeSettings, setExample } from "../../features/helm/model/set-values.ts";
 import { planUpgrade, upgradeRepositories } from "../../features/helm/model/upgrade.ts";
-
-const valuesFlag = (summary: string, read: typeof readSet): Param<readonly Setting[] | undefined> => ({
-  ...parsedListFlag({ usage: "KEY=VALUE", summary }, read),
-  hide: hideUnchecked,
-});
+import { installSwitches, valuesParams } from "./releases/params.ts";
 
 export const helmUpgrade = defineChange({
   name: helmUpgradeVerb,
@@ -39,15 +28,25 @@ export const helmUpgrade = defineChange({
   ],
   params: {
     ...releaseParams,
-    set: valuesFlag("the values, with commas between", readSet),
-    setString: valuesFlag("values that stay text, such as 123 or true", readSetString),
+    ...valuesParams,
     version: parsedFlag(
       { usage: "VERSION", summary: "another version of the chart, from its repository" },
       readVersion,
     ),
+    orInstall: flag({ usage: "CHART", summary: "if there is no such release, request `helm install` of this chart" }),
+    ...installSwitches,
   },
+  mayBecome: ({ orInstall }) => (orInstall === undefined ? undefined : helmInstallVerb),
   needs: ["clusters", "manifests", "systems"],
-  observe: async (ports, { set = [], setString = [], ...args }, { approved = [] }): Promise<Draft | Refusal> => {
+  observe: async (ports, typed, { approved = [] }): Promise<Draft | Refusal> => {
+    const { set = [], setString = [], orInstall, createNamespace: _, skipCrds: __, ...args } = typed;
+    // A person's or an agent's command has become one verb or the other by now.
+    if (orInstall !== undefined)
+      return refuse(
+        "bad-argument",
+        "--or-install works only in a command to the running bot, and not in a step.",
+        "Write helm install or helm upgrade.",
+      );
     const settings = [...set, ...setString];
     if (settings.length === 0 && args.version === undefined)
       return refuse("missing-argument", "--set or --version is missing.", setExample);

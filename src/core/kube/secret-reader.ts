@@ -17,4 +17,6 @@ export const secretReaderVerbs: ReadonlyMap<string, SecretReaderUse> = new Map([
   ["helm rollback", "plan"],
   ["helm upgrade", "plan"],
   ["helm test", "plan"],
+  ["helm install", "plan"],
+  ["helm uninstall", "plan"],
 ]);

@@ -29,6 +29,8 @@ export interface ChartSource {
   offers(name: string): boolean;
   /** Downloads the archive that has this version now. Returns null if there is none that the bot may see. */
   fetch(chart: ChartVersion, manifests: Manifests): Promise<ChartArchive | null | Refusal>;
+  /** Lists the chart's versions, in any order. */
+  versions(name: string, manifests: Manifests): Promise<readonly string[] | Refusal>;
   /** For an OCI registry: returns a container image's labels and annotations. Empty if it has none, or they can't be read. */
   imageLabels?(image: ImageVersion): Promise<Readonly<Record<string, string>>>;
 }

@@ -1,11 +1,11 @@
 // The port to the Helm releases of one cluster, with the caller's rights.
-// Only `render` and `run` need the `helm` program.
+// Only `render`, `openChart` and `run` need the `helm` program.
 
 import type { JsonObject } from "../json/json.ts";
 import type { KubeObject } from "../kube/kube.ts";
 import type { Assignment, PinnedChart, ReleaseChange, ReleaseName, StoredIntegers } from "../records/helm.ts";
 import type { Refusal } from "../refusal.ts";
-import type { ChartRepository } from "./chart-repositories.ts";
+import type { ChartRepository, ChartVersion } from "./chart-repositories.ts";
 import type { Manifests } from "./manifests.ts";
 
 /** The metadata of a revision's Secret. */
@@ -48,6 +48,8 @@ export interface ReleaseContent extends RevisionSummary {
   readonly version: string;
   /** Whether Helm writes its objects with server-side apply. */
   readonly isServerSide: boolean;
+  /** The chart itself has files in `crds/`. Helm stores nothing of its subcharts. */
+  readonly hasCrds?: boolean;
   readonly fingerprint: string;
   /** Without the hooks of tests and installations. An upgrade runs neither, and many have random names. */
   readonly upgradeFingerprint: string;
@@ -76,6 +78,30 @@ export interface UpgradeSpec {
   readonly isTrial?: true;
 }
 
+export interface InstallSpec {
+  readonly repository: ChartRepository;
+  readonly chart: ChartVersion;
+  readonly assignments: readonly Assignment[];
+  /** Set when a request is planned again. A different archive with this version is refused. */
+  readonly approved: PinnedChart | undefined;
+}
+
+/** Neither function writes. */
+export interface InstallableChart {
+  readonly pin: PinnedChart;
+  /** The objects in the `crds` folders of the chart, and of the subcharts that the values leave on. */
+  crds(): Promise<readonly KubeObject[] | Refusal>;
+  /** Refuses if two renders differ in more than the values of Secrets and their checksums. */
+  render(): Promise<RenderedInstall | Refusal>;
+}
+
+/** It has only the hooks of an installation, and placeholders for what the chart draws at random. */
+export interface RenderedInstall extends ReleaseContent {
+  readonly randomLines: readonly number[];
+  /** The keys of Secrets on these lines. */
+  readonly randomKeys: readonly string[];
+}
+
 export interface HelmRun {
   readonly requestId: string;
   readonly requester: string;
@@ -102,9 +128,11 @@ export interface Helm {
    * manifest with unchanged values, or if two renders differ.
    */
   render(head: RevisionHead, upgrade: UpgradeSpec): Promise<RenderedRelease | Refusal>;
+  /** Downloads the chart of a new release. */
+  openChart(release: ReleaseName, install: InstallSpec): Promise<InstallableChart | Refusal>;
   /**
    * Runs Helm to completion with the caller's role, and returns its redacted error or null. Only `history` shows what
-   * was stored. A second rollback or upgrade for the same change writes nothing; a second test runs again.
+   * was stored. A second run for the same change writes nothing, except that a test runs again.
    */
   run(change: ReleaseChange, run: HelmRun, repositories: readonly ChartRepository[]): Promise<string | null>;
 }

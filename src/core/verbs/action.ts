@@ -116,6 +116,8 @@ export interface ChangeAction<P extends Params, N extends PortName, F> extends A
     args: ArgsOf<P>,
     context: CommandContext,
   ) => Promise<CompletedDraft | Refusal>;
+  /** Pure. The verb as which a feature may plan these arguments. Whoever may use only that one is admitted too. */
+  readonly mayBecome?: (typed: TypedArgs) => string | undefined;
   /** For a verb that may get a value as an attachment, or in a form for one. */
   readonly attachment?: AttachedValue;
   /** Opened where `observe` refuses with `missing-argument`. */
@@ -223,6 +225,7 @@ export interface AnyAction extends VerbTraits {
   readonly documentForm?: Omit<OwnForm, "text">;
   sets?(args: unknown): readonly Assignment[] | null;
   readonly typicalPlan?: (args: TypedArgs) => TypicalPlan;
+  readonly mayBecome?: (typed: TypedArgs) => string | undefined;
   readonly attachment?: AttachedValue;
   looksAt?(ports: Partial<Ports>, args: unknown): Promise<readonly (Target | SystemPlace)[] | Refusal>;
   observe?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<unknown>;

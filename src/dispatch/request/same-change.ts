@@ -50,8 +50,12 @@ export function reachesSameGoal(done: Request, request: Request): boolean {
 }
 
 /** Two versions of a chart may render the same. */
-const hasSameResult = (done: ReleaseChange, wanted: ReleaseChange): boolean =>
-  done.fingerprint === wanted.fingerprint && done.chart?.digest === wanted.chart?.digest;
+function hasSameResult(done: ReleaseChange, wanted: ReleaseChange): boolean {
+  // An uninstallation has the fingerprint of what it removes.
+  if (done.action === "uninstall" || wanted.action === "uninstall")
+    return canonicalJson(contentOfChange(done)) === canonicalJson(contentOfChange(wanted));
+  return done.fingerprint === wanted.fingerprint && done.chart?.digest === wanted.chart?.digest;
+}
 
 /** Whether the object has every value that the change would write. null: there is no such object. */
 export function isChangeApplied({ before, after }: PreviewedChange, object: KubeObject | null): boolean {
@@ -109,8 +113,9 @@ function contentOfChange(change: PlannedChange): Json {
       return [fullName(object), object.uid, change.operation, mapAt(before, "status"), fields];
     }
     case "release": {
-      const { cluster, namespace, name, action, from, fingerprint, chart } = change;
-      return [cluster, namespace, name, action, from.uid, fingerprint, chart?.digest ?? null];
+      const { cluster, namespace, name, action, from, fingerprint, chart, keepsHistory, skipsHooks } = change;
+      const flags = [keepsHistory === true, skipsHooks === true];
+      return [cluster, namespace, name, action, from.uid, fingerprint, chart?.digest ?? null, flags];
     }
     case "commit":
       return [change.identity, change.repository, change.branch, change.files.map(({ path, after }) => [path, after])];

@@ -1,6 +1,6 @@
 // The stage "admit": whether this person may send this verb in this channel, before any cluster is asked.
 
-import { isRefusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { buildCommandContext } from "../command-context.ts";
 import { checkEverAllowed } from "../decide/ever-allowed.ts";
@@ -26,7 +26,7 @@ export async function admit(commandDeps: CommandDeps, sent: SentCommand): Promis
   const channel = await deps.people.channel(input.origin.channelId);
   if (isRefusal(channel)) return answered(await refuseSent(commandDeps, sent, channel));
 
-  const neverAllowed = checkEverAllowed(deps, parsed.action, person);
+  const neverAllowed = checkVerb(deps, sent);
   if (neverAllowed !== null) return answered(await rereadOrRefuse(commandDeps, sent, neverAllowed));
 
   const badReason = await deps.language.checkReason(deps, parsed, { input, person });
@@ -46,4 +46,10 @@ export async function admit(commandDeps: CommandDeps, sent: SentCommand): Promis
   if (hidden !== null && !onlyStops) return answered(await refuseSent(commandDeps, sent, privateRefusal(hidden)));
 
   return { kind: "admitted", sent, channelName: channel.name, commandContext, hidden };
+}
+
+function checkVerb(deps: CommandDeps["deps"], { parsed: { action, typed }, person }: SentCommand): Refusal | null {
+  const other = deps.verbs.get(action.mayBecome?.(typed) ?? "");
+  if (other !== undefined && checkEverAllowed(deps, other, person) === null) return null;
+  return checkEverAllowed(deps, action, person);
 }

@@ -47,6 +47,7 @@ const pickersByParam: ReadonlyMap<string, Picker> = new Map<string, Picker>([
   // The request picker lists only waiting requests, and these verbs take requests that have already started.
   ["review.request", { kind: "text" }],
   ["canary stop.id", { kind: "text" }],
+  ["helm install.release", { kind: "text" }],
   ["watch.until", choicePicker("healthy")],
   ["incident role.role", choicePicker("lead", "communications", "scribe")],
   ...["validate", "quarantine", "unquarantine"].map((verb) => [`${verb}.target`, namePicker("dataset")] as const),

@@ -1,9 +1,9 @@
 // Runs Helm for an approved change. The stored release says how it ended, also after a restart.
 
 import { chartRepositoriesFor } from "../../core/ports/chart-system.ts";
-import type { Helm } from "../../core/ports/helm.ts";
+import type { Helm, RevisionHead } from "../../core/ports/helm.ts";
 import { formatRequester } from "../../core/records/agent-names.ts";
-import { formatReleaseArgs, isPending, type ReleaseChange, revisionAfter } from "../../core/records/helm.ts";
+import { formatReleaseArgs, formatRun, isPending, type ReleaseChange, revisionAfter } from "../../core/records/helm.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { leaseMs, lostOrHalted, recordChangeStep } from "../../dispatch/api/execution.ts";
@@ -30,12 +30,12 @@ export async function applyReleaseChange(
   if (known !== undefined) {
     const found = await inspectRelease(helm, change, request.id);
     if (found.kind !== "absent") return end(found);
-    // A second run is harmless only if it creates a revision, whose name is unique. A test creates none.
+    // A second run is harmless only if it creates a revision, whose name is unique, or marks one first. A test does neither.
     if (change.action === "test") return end({ kind: "unknown", message: "The tests were interrupted." });
     const refusal = await step.maySend(request);
     if (refusal !== null) return end({ kind: "absent", message: `Not run again: ${refusal.message}` });
   }
-  const message = `helm ${change.action} at revision ${change.from.revision}`;
+  const message = formatRun(change);
   const intended = await recordChangeStep(execution, request, step, { state: "intended", says: message });
   if (isRefusal(intended) && intended.code !== "already-so") return lostOrHalted(intended);
   return end(await runUnderLease(execution, request, { ...step, helm }));
@@ -63,7 +63,10 @@ async function runUnderLease(
     const run = { requestId: request.id, requester: formatRequester(request.requester), checkBeforeSend };
     const error = await helm.run(change, run, chartRepositoriesFor(deps.systems, change.cluster));
     const found = await inspectRelease(helm, change, request.id);
-    return error === null ? found : { ...found, message: `${found.message} Helm says: ${error}.` };
+    if (error === null) return found;
+    // Helm finishes an uninstallation even if its last hook fails.
+    const kind = change.action === "uninstall" && found.kind === "done" ? "failed" : found.kind;
+    return { kind, message: `${found.message} Helm says: ${error}.` };
   } finally {
     stop.abort();
     await heartbeat;
@@ -73,6 +76,7 @@ async function runUnderLease(
 export async function inspectRelease(helm: Helm, change: ReleaseChange, requestId: string): Promise<ReleaseOutcome> {
   const history = await helm.history(change);
   if (isRefusal(history)) return { kind: "unknown", message: history.message };
+  if (change.action === "uninstall") return inspectUninstalled(history, change, requestId);
   const revision = revisionAfter(change);
   const head = history.find((item) => item.revision === revision);
   // Helm drops the request's annotation when it supersedes a revision.
@@ -95,6 +99,23 @@ export async function inspectRelease(helm: Helm, change: ReleaseChange, requestI
   return hasFailed
     ? { kind: "failed", message: "A test failed." }
     : { kind: "unknown", message: "The tests did not finish." };
+}
+
+function inspectUninstalled(
+  [newest]: readonly RevisionHead[],
+  change: ReleaseChange,
+  requestId: string,
+): ReleaseOutcome {
+  if (newest === undefined)
+    return change.keepsHistory
+      ? { kind: "unknown", message: "Somebody deleted the release's history." }
+      : { kind: "done", message: "The release and its history are gone." };
+  if (newest.uid !== change.from.uid) return { kind: "unknown", message: "Somebody stored another revision." };
+
+  const state = `Revision ${newest.revision} is ${newest.status}.`;
+  if (newest.request !== requestId) return { kind: "absent", message: `The release is still there. ${state}` };
+  if (newest.status === "uninstalled") return { kind: "done", message: state };
+  return { kind: "failed", message: `${state} Some objects may be gone. To remove the rest, request it again.` };
 }
 
 async function recordEnd(

@@ -6,9 +6,11 @@ import { claimedHelmRelease } from "../../kubernetes/gitops/claimed-owners.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { applyReleaseChange } from "./apply-release.ts";
 import { withPatchOffer } from "./offer-patch.ts";
+import { routeUpgradeOrInstall } from "./upgrade-or-install.ts";
 
 export const helmFeature: Feature = {
   name: "helm",
+  route: routeUpgradeOrInstall,
   afterDenial: withPatchOffer,
   async applyChange(execution, request, { change, ...step }) {
     if (change.kind !== "release") return null;

@@ -117,9 +117,9 @@ export async function affectedTargets(
     const uid = (await ports.clusters.get(release.cluster)?.identity()) ?? "";
     if (isRefusal(uid)) return uid;
     reach.push(`Helm release ${release.namespace}/${release.name} on ${release.cluster} (uid ${uid})`);
-    // A version can be published again. Without --version the chart is the running one, whichever that is by then.
-    const { chart } = release;
-    if (chart !== undefined && invoked.invocation.args.version !== undefined)
+    // A version can be published again. Without --version an upgrade keeps the running chart, whichever that is by then.
+    const { chart, action } = release;
+    if (chart !== undefined && (action === "install" || invoked.invocation.args.version !== undefined))
       reach.push(`chart ${chart.name} ${chart.version} (${chart.digest})`);
   }
   for (const object of targets.length > 0 ? targets : objectChanges(changes).map((change) => change.object)) {

@@ -28,6 +28,17 @@ export async function findEntry(
   return url === "" ? "unreadable" : { url, digest: textAt(entry, "digest") };
 }
 
+export async function findVersions(
+  text: string,
+  name: string,
+  manifests: Manifests,
+): Promise<readonly string[] | "unreadable"> {
+  // Every entry mentions the empty version.
+  const entries = at(await parseYaml(text, { name, version: "" }, manifests), "entries");
+  if (entries !== null && !isJsonObject(entries)) return "unreadable";
+  return listAt(entries, name).map((item) => textAt(item, "version"));
+}
+
 async function parseYaml(text: string, chart: ChartVersion, manifests: Manifests): Promise<Json | undefined> {
   if (/^\s*\{/.test(text)) {
     const read = await readLargeJson(text, { maxValues: 2_000_000, maxDepth: 50 });

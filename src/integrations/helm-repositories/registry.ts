@@ -17,8 +17,34 @@ export async function examine(api: JsonApi): Promise<Refusal | null> {
   return session.isHidden ? null : session.answer.refusal;
 }
 
+const chartPath = ({ base }: JsonApi, name: string): string =>
+  [...base.pathname.split("/").filter((part) => part !== ""), name].join("/");
+
+const maxTagPages = 50;
+
+/** A registry may send fewer tags than it is asked for, so only a page without a new one is the end. */
+export async function listVersions(api: JsonApi, name: string): Promise<readonly string[] | Refusal> {
+  const path = chartPath(api, name);
+  const url = new URL(`/v2/${path}/tags/list?n=1000`, api.base);
+  const tags = new Set<string>();
+
+  for (let page = 0; page < maxTagPages; page++) {
+    const session = await fetchWithAuth(api, url, { ask: smallRequestLimits, scope: `repository:${path}:pull` });
+    if (isRefusal(session)) return session;
+    const { answer, isHidden } = session;
+    const isMissing = answer.status === 404 || isHidden;
+    if (!isMissing && answer.refusal !== null) return answer.refusal;
+
+    const listed = isMissing ? [] : listAt(tryJson(answer.bytes.toString()), "tags").map(String);
+    if (listed.every((tag) => tags.has(tag))) return [...tags].map((tag) => tag.replaceAll("_", "+"));
+    for (const tag of listed) tags.add(tag);
+    url.searchParams.set("last", listed.at(-1) ?? "");
+  }
+  return api.message(`it has too many versions of ${name} to list; name one with --version`);
+}
+
 export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<ChartArchive | null | Refusal> {
-  const path = [...api.base.pathname.split("/").filter((part) => part !== ""), chart.name].join("/");
+  const path = chartPath(api, chart.name);
   const registryUrl = (rest: string): URL => new URL(`/v2/${path}/${rest}`, api.base);
   // A tag can't hold a plus sign.
   const session = await fetchWithAuth(api, registryUrl(`manifests/${chart.version.replaceAll("+", "_")}`), {

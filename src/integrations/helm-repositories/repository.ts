@@ -5,7 +5,7 @@ import type { Manifests } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { download, maxArchiveBytes, verifyArchive } from "./download.ts";
-import { findEntry, isIndex } from "./index-entry.ts";
+import { findEntry, findVersions, isIndex } from "./index-entry.ts";
 
 const maxIndexBytes = 64_000_000;
 const badIndexMessage = "its index.yaml is not understood";
@@ -21,15 +21,30 @@ export async function examine(api: JsonApi): Promise<Refusal | null> {
   return answer.refusal ?? (isIndex(answer.bytes.toString()) ? null : api.unreachable(badIndexMessage, "wrong-api"));
 }
 
+async function readIndex(api: JsonApi): Promise<string | Refusal> {
+  const index = await download(api, indexUrl(api), { maxBytes: maxIndexBytes });
+  return isRefusal(index) ? index : (index.refusal ?? index.bytes.toString());
+}
+
+export async function listVersions(
+  api: JsonApi,
+  name: string,
+  manifests: Manifests,
+): Promise<readonly string[] | Refusal> {
+  const index = await readIndex(api);
+  if (isRefusal(index)) return index;
+  const versions = await findVersions(index, name, manifests);
+  return versions === "unreadable" ? api.unreachable(badIndexMessage, "wrong-api") : versions;
+}
+
 export async function fetchChart(
   api: JsonApi,
   chart: ChartVersion,
   manifests: Manifests,
 ): Promise<ChartArchive | null | Refusal> {
-  const index = await download(api, indexUrl(api), { maxBytes: maxIndexBytes });
+  const index = await readIndex(api);
   if (isRefusal(index)) return index;
-  if (index.refusal !== null) return index.refusal;
-  const entry = await findEntry(index.bytes.toString(), chart, manifests);
+  const entry = await findEntry(index, chart, manifests);
   if (entry === null) return null;
   const url = entry === "unreadable" ? null : URL.parse(entry.url, indexUrl(api).href);
   if (entry === "unreadable" || url === null) return api.unreachable(badIndexMessage, "wrong-api");

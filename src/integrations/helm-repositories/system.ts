@@ -1,4 +1,4 @@
-// Defines a chart repository or an OCI registry as an outside system, from which `helm upgrade` gets charts.
+// Defines a chart repository or an OCI registry as an outside system, from which Helm's verbs get charts.
 
 import * as s from "../../core/config/settings.ts";
 import type { ChartSource } from "../../core/ports/chart-repositories.ts";
@@ -63,6 +63,7 @@ function open(configured: JsonApi, entry: Settings): Repository {
     url,
     offers: (name) => charts?.includes(name) ?? true,
     fetch: async (chart, manifests) => (await loadProtocol()).fetchChart(await api(), chart, manifests),
+    versions: async (name, manifests) => (await loadProtocol()).listVersions(await api(), name, manifests),
     examine: async () => (await loadProtocol()).examine(await api()),
     ...(url.startsWith("oci:") && {
       imageLabels: async (image) => (await import("./image-labels.ts")).imageLabels(await api(), image),

@@ -26,7 +26,7 @@ import { CurrentAccess } from "./current-access.ts";
 import { Discovery } from "./discovery.ts";
 import { Expiries } from "./expiries.ts";
 import { find, listableNamespaces } from "./find.ts";
-import type { HelmParts } from "./helm/open.ts";
+import type { HelmParts } from "./helm/calls.ts";
 import { extractHelmManifest } from "./helm-manifest.ts";
 import { Identity } from "./identity.ts";
 import { type CallerIdentity, type Impersonation, mapCaller } from "./impersonate.ts";

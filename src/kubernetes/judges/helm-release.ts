@@ -1,4 +1,4 @@
-// Checks whether a Helm revision is deployed, by the status label of its Secret.
+// Checks whether a Helm revision is deployed, or uninstalled if that was asked, by the status label of its Secret.
 
 import { textAt } from "../../core/json/json.ts";
 import { isPending } from "../../core/records/helm.ts";
@@ -10,7 +10,8 @@ export const helmReleaseJudge: Judge = {
     const status = textAt(secret, "metadata", "labels", "status");
     const revision = textAt(secret, "metadata", "labels", "version");
     const message = `Revision ${revision} is ${status}.`;
-    if (status !== "deployed") return { kind: isPending(status) ? "running" : "failed", done: 0, total: 1, message };
+    const wanted = action === "uninstall" ? "uninstalled" : "deployed";
+    if (status !== wanted) return { kind: isPending(status) ? "running" : "failed", done: 0, total: 1, message };
     // The run has read the result of each test before this goal is followed.
     return {
       kind: "succeeded",

@@ -129,6 +129,8 @@ export const deliveryPhrases: PhraseTable = {
     context: "release version set",
     samples: ["upgrade|update|bump|move helm|chart !back", "set|change helm|chart|value PAIR", "set RELEASE PAIR"],
   },
+  "helm install": { context: "release version new", samples: ["install helm|chart !RELEASE"] },
+  "helm uninstall": { context: "helm chart release", samples: ["uninstall RELEASE"] },
   "helm test": { context: "helm chart run smoke", samples: ["test RELEASE", "run tests RELEASE"] },
   workflows: [
     {

@@ -47,8 +47,8 @@ interface NumberTypes {
 export interface ReleaseChange extends ReleaseName {
   readonly kind: "release";
   readonly cluster: string;
-  readonly action: "rollback" | "upgrade" | "test";
-  /** The newest revision and the uid of its Secret. Nothing runs once there is another. */
+  readonly action: "rollback" | "upgrade" | "test" | "install" | "uninstall";
+  /** The newest revision and the uid of its Secret, or 0 and "" for an installation. Nothing runs once there is another. */
   readonly from: { readonly revision: number; readonly uid: string };
   /** The revision whose chart and values are used. */
   readonly base: number;
@@ -58,10 +58,16 @@ export interface ReleaseChange extends ReleaseName {
   readonly assignments?: readonly Assignment[];
   /** The bot chose the assignments, so they may hold stored secrets. */
   readonly mayCopyValues?: true;
-  /** The chart that an upgrade uses. Defaults to the chart that `base` stores. */
+  /** The chart that an installation or an upgrade uses. Defaults to the chart that `base` stores. */
   readonly chart?: PinnedChart;
   /** Only for an upgrade. Absent: every number is a float. The fingerprint covers its effect. */
   readonly numberTypes?: NumberTypes;
+  /** For an installation: the lines of its manifests whose values the chart draws at random. The fingerprint covers the rest. */
+  readonly randomLines?: readonly number[];
+  /** For an uninstallation: the revisions stay. */
+  readonly keepsHistory?: true;
+  /** For an uninstallation: no hook runs. */
+  readonly skipsHooks?: true;
   /** A keyed hash of the manifests, hooks and values that Helm must store. */
   readonly fingerprint: string;
   /** The objects that differ. Helm makes the calls, so `call` has no body. */

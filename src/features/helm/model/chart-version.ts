@@ -18,6 +18,17 @@ export const readVersion = (text: string): string | Refusal =>
 const versionNumbers = (version: string): readonly number[] =>
   (/^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?/.exec(version) ?? []).slice(1).map((part) => Number(part ?? 0));
 
+/** As in Helm, a pre-release counts only if it is named. */
+export function newestVersion(versions: readonly string[]): string | undefined {
+  const stable = versions.filter((version) => /^v?\d+\.\d+\.\d+(?:\+[\w.-]+)?$/.test(version));
+  return stable.toSorted(newestFirst)[0];
+}
+
+function newestFirst(one: string, other: string): number {
+  const [first, second] = [versionNumbers(one), versionNumbers(other)];
+  return first.map((number, index) => (second[index] ?? 0) - number).find((difference) => difference !== 0) ?? 0;
+}
+
 export function chartRisks(current: ReleaseContent, next: RenderedRelease): readonly RiskFact[] {
   if (next.version === current.version) return [];
   const [from, to] = [versionNumbers(current.version), versionNumbers(next.version)];

@@ -7,9 +7,12 @@ import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import type { ReleaseContent } from "../../../core/ports/helm.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { formatList } from "../../../core/text/format-list.ts";
 import { withDeclaredFinalizers } from "../../../kubernetes/declared-finalizers.ts";
+import { claimedHelmRelease } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { mergedValues } from "../../../kubernetes/merge-patch.ts";
-import type { FoundRelease } from "./release.ts";
+import { normalizeObject } from "../../../kubernetes/normalise.ts";
+import type { ReleaseSite } from "./release.ts";
 
 interface ManifestPair {
   readonly object: ObjectRef;
@@ -20,7 +23,7 @@ interface ManifestPair {
 type OldAndNext = Readonly<Record<"old" | "next", Pick<ReleaseContent, "objects" | "isServerSide">>>;
 
 export async function previewTouchedObjects(
-  found: FoundRelease,
+  found: ReleaseSite,
   sides: OldAndNext,
 ): Promise<readonly PreviewedChange[] | Refusal> {
   const pairs = new Map<string, ManifestPair>();
@@ -36,18 +39,16 @@ export async function previewTouchedObjects(
   return all.find(isRefusal) ?? all.filter((result): result is PreviewedChange => result !== null);
 }
 
-export async function toObjectRef(
-  { cluster, newest }: FoundRelease,
-  content: KubeObject,
-): Promise<ObjectRef | Refusal> {
+export async function toObjectRef(site: ReleaseSite, content: KubeObject): Promise<ObjectRef | Refusal> {
+  const { cluster } = site;
   const kind = await cluster.kindOfManifest(textAt(content, "apiVersion"), textAt(content, "kind"));
   if (isRefusal(kind)) return kind;
-  const namespace = kind.namespaced ? textAt(content, "metadata", "namespace") || newest.namespace : null;
+  const namespace = kind.namespaced ? textAt(content, "metadata", "namespace") || site.namespace : null;
   return { cluster: cluster.info.name, kind, namespace, name: textAt(content, "metadata", "name"), uid: "" };
 }
 
 async function previewObject(
-  { cluster }: FoundRelease,
+  { cluster }: ReleaseSite,
   { object, old, next }: ManifestPair,
   isServerSide: boolean,
 ): Promise<PreviewedChange | null | Refusal> {
@@ -68,6 +69,24 @@ async function previewObject(
   const change = withDeclaredFinalizers(previewChange(ref, before, next ?? null), { live, oldManifest: old });
   return { ...withReplicas(change, isServerSide && sharesReplicas(live)), liveLabels: labelsOf(live) };
 }
+
+/** Source: helm pkg/action/validate.go, checkOwnership. */
+export function belongsTo(live: KubeObject, { name, namespace }: ReleaseSite): boolean {
+  const claimed = claimedHelmRelease(live);
+  const isOfHelm = labelsOf(live)["app.kubernetes.io/managed-by"] === "Helm";
+  return isOfHelm && claimed?.name === name && claimed.namespace === namespace;
+}
+
+/** It has the whole live object, as a typed `delete` has, since the risks depend on fields that no manifest sets. */
+export function previewDeletion(object: ObjectRef, live: KubeObject): PreviewedChange {
+  return previewChange({ ...object, uid: textAt(live, "metadata", "uid") }, normalizeObject(live), null);
+}
+
+export const formatObjects = (objects: readonly ObjectRef[]): string =>
+  formatList(
+    objects.map(({ kind, name }) => `${kind.kind} ${name}`),
+    5,
+  );
 
 /** Helm leaves the finalizers that controllers have added. */
 function withOwnFinalizers(live: KubeObject, manifests: readonly (KubeObject | undefined)[]): KubeObject {

@@ -11,16 +11,21 @@ export function checkNotPending(found: FoundRelease): Refusal | null {
   const { name, namespace, revision, status, createdAt } = newest;
   if (!isPending(status)) return null;
   const lastDeployed = findRevision(found, undefined);
-  const repair =
-    isRefusal(lastDeployed) || status === "uninstalling"
-      ? `uninstall ${name}`
-      : `rollback ${name} ${lastDeployed.revision}`;
+  const repair = isRefusal(lastDeployed) ? `uninstall ${name}` : `rollback ${name} ${lastDeployed.revision}`;
   const since = `${new Date(createdAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+  const hint = mayFinishByUninstall(newest)
+    ? `If that run has ended, remove what is left: \`/ops helm uninstall ${words}\``
+    : `If that run has died, repair it in a terminal: helm ${repair} -n ${namespace}. To check again: \`/ops helm status ${words}\``;
   return refuse(
     "target-locked",
     `${title} is ${status} at revision ${revision}, from ${since}. ${describeWriter(newest)}`,
-    `If that run has died, repair it in a terminal: helm ${repair} -n ${namespace}. To check again: \`/ops helm status ${words}\``,
+    hint,
   );
+}
+
+/** A second uninstallation does no harm, and the release's lock keeps it from meeting one of the bot's own installations. */
+export function mayFinishByUninstall({ status, request }: RevisionHead): boolean {
+  return status === "uninstalling" || (status === "pending-install" && request !== "");
 }
 
 function describeWriter({ request, requester, manager }: RevisionHead): string {

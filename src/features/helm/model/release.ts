@@ -4,7 +4,7 @@ import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import type { Ports } from "../../../core/ports/index.ts";
-import { formatReleaseArgs, releaseSecretName } from "../../../core/records/helm.ts";
+import { formatReleaseArgs, type ReleaseName, releaseSecretName } from "../../../core/records/helm.ts";
 import { hintOf, isRefusal, type Refusal, refuse, withHint } from "../../../core/refusal.ts";
 import { type ArgsOf, flag, parsedFlag, parsedWord, wholeNumber } from "../../../core/verbs/params.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
@@ -32,10 +32,10 @@ export const readRevision = wholeNumber({ usage: "REVISION", summary: "", min: 1
 export type HelmPorts = Pick<Ports, "clusters" | "manifests">;
 export type ReleaseArgs = ArgsOf<typeof releaseParams>;
 
-export interface FoundRelease {
+/** A release, which need not exist. */
+export interface ReleaseSite extends ReleaseName {
   readonly cluster: Cluster;
   readonly helm: Helm;
-  readonly newest: RevisionHead;
   readonly history: readonly RevisionHead[];
   /** The arguments that name the release in a command. */
   readonly words: string;
@@ -43,7 +43,11 @@ export interface FoundRelease {
   readonly title: string;
 }
 
-export async function findRelease(ports: HelmPorts, args: ReleaseArgs): Promise<FoundRelease | Refusal> {
+export interface FoundRelease extends ReleaseSite {
+  readonly newest: RevisionHead;
+}
+
+export async function findSite(ports: HelmPorts, args: ReleaseArgs): Promise<ReleaseSite | Refusal> {
   const cluster = clusterFor(ports.clusters, args.cluster);
   if (isRefusal(cluster)) return cluster;
   const release = { name: args.release, namespace: args.namespace ?? "default", cluster: cluster.info.name };
@@ -53,12 +57,18 @@ export async function findRelease(ports: HelmPorts, args: ReleaseArgs): Promise<
     return withHint(["If the release is not in default, add -n NAMESPACE.", hintOf(history)], history);
   if (isRefusal(history)) return history;
   const title = `Helm release ${release.name} in ${release.namespace} on ${release.cluster}`;
-  const [newest] = history;
-  if (newest !== undefined) return { cluster, helm, newest, history, title, words: formatReleaseArgs(release) };
+  return { ...release, cluster, helm, history, title, words: formatReleaseArgs(release) };
+}
+
+export async function findRelease(ports: HelmPorts, args: ReleaseArgs): Promise<FoundRelease | Refusal> {
+  const site = await findSite(ports, args);
+  if (isRefusal(site)) return site;
+  const [newest] = site.history;
+  if (newest !== undefined) return { ...site, newest };
   return refuse(
     "no-such-target",
-    `There is no ${title}.`,
-    `${args.namespace === undefined ? "Add -n NAMESPACE. " : ""}All releases: \`/ops helm list -A --cluster ${release.cluster}\``,
+    `There is no ${site.title}.`,
+    `${args.namespace === undefined ? "Add -n NAMESPACE. " : ""}All releases: \`/ops helm list -A --cluster ${site.cluster.info.name}\``,
   );
 }
 

@@ -59,8 +59,6 @@ export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): P
       `Its values: \`/ops helm values ${words}\``,
     );
   const chartClause = next.version === current.version ? "" : ` to chart ${next.chart}`;
-  const applied = upgrade.applied.map((setting) => formatSetting(setting, upgrade));
-  const valuesClause = settings.length === 0 ? "" : ` with ${applied.join(",")}`;
   const planned = await planRelease(found, {
     action: "upgrade",
     base: newest.revision,
@@ -70,15 +68,14 @@ export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): P
     ...(next.pin === undefined ? {} : { chart: next.pin }),
     // A request from an earlier version of the bot keeps its approved fingerprint, which covers all hooks.
     next: approvedRelease?.fingerprint === next.fingerprint ? next : { ...next, fingerprint: next.upgradeFingerprint },
-    title: `Upgrade ${found.title}${chartClause}${valuesClause}`,
+    title: `Upgrade ${found.title}${chartClause}${formatValues(upgrade)}`,
   });
   if (isRefusal(planned)) return planned;
-  const overridden = upgrade.overridden.map(({ flag, text }) => `${flag} ${text} is overridden by another value.`);
   return {
     ...planned,
     ...policyCommands(planned, upgrade),
     risks: [...chartRisks(current, next), ...planned.risks],
-    highlights: [...overridden, ...chartHighlights(next)],
+    highlights: [...overriddenLines(upgrade), ...chartHighlights(next)],
   };
 }
 
@@ -92,12 +89,25 @@ function policyCommands(
 ): Pick<Draft, "decidedAs" | "alsoDecidedAs"> {
   if (settings.length === 0) return {};
   const verb = helmUpgradeVerb;
-  const strings = settings.filter(({ flag }) => flag === "--set-string");
-  const texts = strings.length === 0 ? {} : { setString: formatTyped(strings) };
   return {
-    decidedAs: { verb, args: { ...args, set: formatTyped(settings), ...texts } },
+    decidedAs: { verb, args: { ...args, ...settingsInRules(settings) } },
     ...(args.version === undefined ? {} : { alsoDecidedAs: [...[alsoDecidedAs].flat(), { verb, args }] }),
   };
+}
+
+export function settingsInRules(settings: readonly Setting[]): Invocation["args"] {
+  if (settings.length === 0) return {};
+  const strings = settings.filter(({ flag }) => flag === "--set-string");
+  return { set: formatTyped(settings), ...(strings.length > 0 && { setString: formatTyped(strings) }) };
+}
+
+export const overriddenLines = ({ overridden }: MergedSettings): readonly string[] =>
+  overridden.map(({ flag, text }) => `${flag} ${text} is overridden by another value.`);
+
+/** The end of a title. */
+export function formatValues(values: Pick<Upgrade, "applied" | "mayCopyValues">): string {
+  const applied = values.applied.map((setting) => formatSetting(setting, values));
+  return applied.length === 0 ? "" : ` with ${applied.join(",")}`;
 }
 
 const formatTyped = (all: readonly Setting[]): string => all.map(({ text }) => text).join(",");
@@ -105,7 +115,10 @@ const formatTyped = (all: readonly Setting[]): string => all.map(({ text }) => t
 /** Longer than `--set` can be. Such a value is a whole file, which the card shows as a diff. */
 const maxShownLength = 500;
 
-function formatSetting({ flag, text, assignments }: Setting, { mayCopyValues }: Upgrade): string {
+function formatSetting(
+  { flag, text, assignments }: Setting,
+  { mayCopyValues }: Pick<Upgrade, "mayCopyValues">,
+): string {
   const isHidden =
     mayCopyValues &&
     assignments.some(({ path, value }) => typeof value === "string" && isHiddenValue(String(path.at(-1)), value));

@@ -102,7 +102,7 @@ async function findChartOrigin(
   );
 }
 
-async function fetchChart(
+export async function fetchChart(
   repository: ChartRepository,
   { name, version }: ChartVersion,
   manifests: Manifests,
@@ -113,7 +113,7 @@ async function fetchChart(
     refuse(
       "unsupported-strategy",
       `Chart ${name} ${version} in Helm repository ${repository.name} ${why}.`,
-      "Upgrade the release in a terminal, or tell whoever publishes the chart.",
+      "Run Helm in a terminal, or tell whoever publishes the chart.",
     );
   const files = await listFiles(archive.bytes);
   if (files === null)
@@ -131,7 +131,7 @@ async function fetchChart(
 const isCrd = ({ name }: ArchivedFile): boolean =>
   /^[^/]+\/(?:charts\/(?:[^/]+\.tgz\/)?[^/]+\/)*crds\/.+\.(?:ya?ml|json)$/.test(name);
 
-function checkPinned(pin: PinnedChart, current: Chart | null): Refusal | null {
+export function checkPinned(pin: PinnedChart, current: Chart | null): Refusal | null {
   if (current?.pin === undefined) return refuseMissingChart(pin);
   if (current.pin.digest === pin.digest) return null;
   return refuse(
@@ -150,7 +150,7 @@ const refuseMissingChart = ({ name, version, repository }: PinnedChart): Refusal
   isRetryable: true,
 });
 
-const noSuchVersion = ({ name, version }: ChartVersion, repository = ""): Refusal =>
+export const noSuchVersion = ({ name, version }: ChartVersion, repository = ""): Refusal =>
   refuse(
     "no-such-revision",
     `Helm repository ${repository} has no version ${version} of chart ${name}.`,

@@ -69,10 +69,11 @@ export async function releaseContent(release: JsonObject, context: UnpackContext
     upgradeFingerprint: hooks.length === 0 ? fingerprint : upgradeFingerprint(release, context.key),
     version: textAt(release, "chart", "metadata", "version").slice(0, 130),
     isServerSide: release.apply_method === "ssa",
+    hasCrds: listAt(release, "chart", "files").some((file) => textAt(file, "name").startsWith("crds/")),
   };
 }
 
-async function parseObjects(
+export async function parseObjects(
   text: string,
   { manifests, known, key }: UnpackContext,
 ): Promise<readonly KubeObject[] | Refusal> {

@@ -2,9 +2,7 @@
 
 import { yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import { isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import type { ChartRepository } from "../../../core/ports/chart-repositories.ts";
-import type { Clock } from "../../../core/ports/clock.ts";
 import type { Helm, HelmRun, RenderedRelease, RevisionHead, UpgradeSpec } from "../../../core/ports/helm.ts";
 import {
   type Assignment,
@@ -16,31 +14,31 @@ import {
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { maskStored } from "../../../core/secrets/mask-by-origin.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
-import { redactLog } from "../../../core/secrets/secrets.ts";
-import { minuteMs } from "../../../core/time/duration.ts";
 import { assignedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagMask } from "../../../kubernetes/redact.ts";
-import type { Api } from "../api.ts";
 import { routeSecretReads, secretNames } from "../secret-reader/lookups.ts";
-import { checkNoTemplate, hideValues } from "../secret-reader/values.ts";
+import { checkNoTemplate } from "../secret-reader/values.ts";
+import { approvedUninstall } from "./approved-uninstall.ts";
 import { approvedWrites } from "./approved-writes.ts";
+import {
+  asDryRun,
+  type HelmParts,
+  noHelmRefusal,
+  noReleasePrinted,
+  printedRelease,
+  type Reads,
+  redactError,
+  runReadOnly,
+  runWithinMs,
+} from "./calls.ts";
 import { pinnedChart, resolveCharts, type Sources, storedChart } from "./chart-source.ts";
-import { releaseContent, revisionSummary, type UnpackContext } from "./content.ts";
+import { releaseContent, revisionSummary } from "./content.ts";
+import { installCall, openChart } from "./install.ts";
 import { integerArgs } from "./integers.ts";
 import { findHelm, type HelmCall, runProgram } from "./program.ts";
-import { errorReply, type ProxyOptions, withProxy } from "./proxy.ts";
+import { withProxy } from "./proxy.ts";
 import { type ReleaseLocation, renderUpgrade, type Upgrade } from "./render-upgrade.ts";
 import { listReleases, readHistory, storedRelease } from "./stored.ts";
-
-export interface HelmParts extends UnpackContext {
-  readonly reader: Api;
-  /** Set if `reader` is the Secret reader: the client of the person whom it serves. */
-  readonly person?: Api;
-  /** A client with the role that an approval gives. */
-  readonly writer: Api;
-  readonly clock: Clock;
-  readonly searchPath: string;
-}
 
 /** A port caches its dry runs for one plan. The search for values would otherwise render the unchanged release in each trial. */
 type DryRuns = Map<string, Promise<JsonObject | Refusal>>;
@@ -50,12 +48,6 @@ interface RenderParts extends HelmParts {
   /** By the revision's uid: the Secrets that the Secret reader lets its chart look up. */
   readonly usedSecrets: Map<string, Set<string>>;
 }
-
-type Reads = Pick<ProxyOptions, "api" | "route">;
-
-const renderWithinMs = 60_000;
-/** Helm itself gives each hook five minutes. */
-const runWithinMs = 20 * minuteMs;
 
 export function openHelm(parts: HelmParts): Helm {
   const { reader, known, key } = parts;
@@ -82,16 +74,9 @@ export function openHelm(parts: HelmParts): Helm {
     },
     checkProgram: () => (findHelm(parts.searchPath) === null ? noHelmRefusal() : null),
     render: (head, request) => render(renderParts, head, request),
+    openChart: (release, install) => openChart(parts, release, install),
     run: (change, options, repositories) => run(parts, change, options, repositories),
   };
-}
-
-function noHelmRefusal(): Refusal {
-  return refuse(
-    "no-such-system",
-    "The bot can't change Helm releases: the helm program is not on its PATH.",
-    "The bot's admin must install it: see docs/use/delivery/helm.md. Reading works without it: `/ops helm list`",
-  );
 }
 
 async function render(
@@ -149,29 +134,18 @@ async function dryRun(
   place: ReleaseLocation,
   upgrade: Upgrade,
 ): Promise<JsonObject | Refusal> {
-  const program = findHelm(parts.searchPath);
-  if (program === null) return noHelmRefusal();
-  const call = upgradeCall(place, upgrade);
-  const args = [...call.args, "--dry-run=server", "--output=json"];
-  const readOnly = { ...parts.reads, write: async () => errorReply("a dry run writes nothing") };
-  const { output, error } = await withProxy(readOnly, (server) =>
-    runProgram(program, server, { ...call, args, withinMs: renderWithinMs }),
-  );
+  const result = await runReadOnly(parts, parts.reads, asDryRun(upgradeCall(place, upgrade)));
+  if (isRefusal(result)) return result;
+  const { output, error } = result;
   const rendered = error === null ? printedRelease(output) : null;
   if (rendered !== null) return rendered;
   return refuse(
     "bad-argument",
-    `Helm can't render ${place.name} with these values: ${await redactError(parts, error ?? "it printed no release, or one with too many values", [upgrade.base])}`,
+    `Helm can't render ${place.name} with these values: ${await redactError(parts, error ?? noReleasePrinted, [upgrade.base])}`,
     parts.person !== undefined
       ? "Stored values are hidden here. Somebody who may read this namespace's Secrets can request it, and sees more."
       : `Its values: \`/ops helm values ${formatReleaseArgs(place)} --all\``,
   );
-}
-
-/** Rounds integers beyond 2^53 as `decodeHelmRelease` does: the stored release must get the same fingerprint. */
-function printedRelease(output: string): JsonObject | null {
-  const release = tryJson(output, jsonLimits.helmRelease);
-  return release === undefined ? null : mapAt(release);
 }
 
 async function run(
@@ -183,15 +157,12 @@ async function run(
   const { reader, writer: api, clock, key } = parts;
   const program = findHelm(parts.searchPath);
   if (program === null) return noHelmRefusal().message;
-  const base = await storedRelease(reader, { ...change, revision: change.base });
+  const base = change.action === "install" ? {} : await storedRelease(reader, { ...change, revision: change.base });
   if (isRefusal(base)) return base.message;
   const call = await buildHelmCall(change, base, { repositories, manifests: parts.manifests });
   if (isRefusal(call)) return call.message;
-  const proxyOptions = {
-    api,
-    requestId: options.requestId,
-    write: approvedWrites({ ...options, api, clock, change, key }),
-  };
+  const guard = change.action === "uninstall" ? approvedUninstall : approvedWrites;
+  const proxyOptions = { api, requestId: options.requestId, write: guard({ ...options, api, clock, change, key }) };
   const { error } = await withProxy(proxyOptions, (server) => runProgram(program, server, call));
   if (error === null) return null;
   const revisions = [change.from.revision, revisionAfter(change)];
@@ -201,12 +172,11 @@ async function run(
 
 async function buildHelmCall(change: ReleaseChange, base: JsonObject, sources: Sources): Promise<HelmCall | Refusal> {
   const { action, name, namespace } = change;
-  if (action !== "upgrade") {
-    const extraArgs = action === "rollback" ? [String(change.base), ...applyFlags(base)] : [];
-    return { args: [action, name, ...extraArgs, `--namespace=${namespace}`], withinMs: runWithinMs };
-  }
+  if (action !== "upgrade" && action !== "install")
+    return { args: [action, name, ...extraArgs(change, base), `--namespace=${namespace}`], withinMs: runWithinMs };
   const chart = change.chart === undefined ? storedChart(base) : await pinnedChart(change.chart, sources);
   if (isRefusal(chart)) return chart;
+  if (action === "install") return installCall(change, chart, change.assignments ?? []);
   const { stored = "none", integers = [] } = change.numberTypes ?? {};
   return upgradeCall(change, {
     base,
@@ -214,6 +184,11 @@ async function buildHelmCall(change: ReleaseChange, base: JsonObject, sources: S
     stored,
     assignments: change.assignments ?? toAssignments(change.set, integers),
   });
+}
+
+function extraArgs(change: ReleaseChange, base: JsonObject): readonly string[] {
+  if (change.action === "rollback") return [String(change.base), ...applyFlags(base)];
+  return [...(change.keepsHistory ? ["--keep-history"] : []), ...(change.skipsHooks ? ["--no-hooks"] : [])];
 }
 
 /** Converts the values of a request that an earlier version of the bot stored. Its keys have no dots, and its values no lists. */
@@ -248,12 +223,4 @@ function upgradeCall({ name, namespace }: ReleaseName, { base, chart, assignment
 /** Nobody approved removing old revisions. Manually changed fields are shown on the card, so Helm may overwrite them. */
 function applyFlags(base: JsonObject): readonly string[] {
   return ["--history-max=0", ...(base.apply_method === "ssa" ? ["--force-conflicts"] : [])];
-}
-
-/** Hides secrets in an error, because templates, webhooks and validation quote what they refuse. */
-async function redactError(parts: HelmParts, error: string, releases: readonly JsonObject[]): Promise<string> {
-  for (const release of releases)
-    if (isRefusal(await releaseContent(release, parts))) return "the error is hidden, because it may quote a secret";
-  const redacted = redactLog(parts.known.hide(error));
-  return (parts.person === undefined ? redacted : hideValues(redacted, releases)).slice(0, 600);
 }

@@ -71,7 +71,7 @@ export async function renderUpgrade(
 }
 
 /** Checks the chart's name and version, because rules and approvers rely on them. */
-function checkChartVersion({ pin }: Chart, rendered: JsonObject): Refusal | null {
+export function checkChartVersion({ pin }: Chart, rendered: JsonObject): Refusal | null {
   const { name, version } = releaseChartVersion(rendered);
   if (pin === undefined || (pin.name === name && pin.version === version)) return null;
   return refuse(
@@ -81,7 +81,7 @@ function checkChartVersion({ pin }: Chart, rendered: JsonObject): Refusal | null
   );
 }
 
-const formatTemplates = (names: readonly string[]): string =>
+export const formatTemplates = (names: readonly string[]): string =>
   names.slice(0, 3).join(", ").replaceAll("`", "").slice(0, 300);
 
 function checkUnchanged({ place, release, charts }: Renderer, rendered: JsonObject): Refusal | null {

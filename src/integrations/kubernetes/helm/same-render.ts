@@ -47,7 +47,7 @@ function areChecksums(stored: string, rendered: string): boolean {
   return old !== undefined && old === next;
 }
 
-const checksumLine = /^( +["']?checksum\/[\w.-]+["']?: +)["']?[0-9a-f]{64}["']?$/;
+export const checksumLine = /^( +["']?checksum\/[\w.-]+["']?: +)["']?[0-9a-f]{64}["']?$/;
 
 /** Versions of Helm differ in the blank lines between documents. */
 function linesByTemplate(release: JsonObject): ReadonlyMap<string, readonly string[]> {

@@ -33,11 +33,15 @@ export function helmWithReader(ports: Ports, access: ReaderAccess, use: SecretRe
   };
 }
 
-function changeMethods(ports: Ports, access: ReaderAccess): Pick<Helm, "render" | "run"> {
+function changeMethods(ports: Ports, access: ReaderAccess): Pick<Helm, "render" | "openChart" | "run"> {
   return {
     async render(head, upgrade) {
       const reader = await chooseReader(access, head.namespace);
       return isRefusal(reader) ? reader : ports[reader].render(head, upgrade);
+    },
+    async openChart(release, install) {
+      const reader = await chooseReader(access, release.namespace);
+      return isRefusal(reader) ? reader : ports[reader].openChart(release, install);
     },
     async run(change, run, repositories) {
       const reader = await chooseReader(access, change.namespace);

@@ -26,7 +26,7 @@ const anyObject = [...workloadKinds, "job", "cronjob", "spark", "app", "node"] a
 
 /** Verb → its parameter and what that names, for names that are plain words. */
 const plainNameParams: readonly (readonly [verbs: RegExp, key: string, kinds: readonly AnyKind[]])[] = [
-  [/^helm /, "release", ["release"]],
+  [/^helm (?!install)/, "release", ["release"]],
   [/^run runbook$/, "runbook", ["runbook"]],
   [/^runbooks$/, "name", ["runbook"]],
   [/^resource (get|edit|rerun|stop|delete)$/, "name", ["resource"]],

@@ -50,8 +50,8 @@ const ways: readonly Way[] = [
   },
   {
     pattern: /^(?:un|re)?install\b/,
-    cannot: "install or uninstall a chart",
-    hint: "Do that in Git or with Helm. It can change a release that exists: `/ops help helm`",
+    cannot: "tell from that which release and chart you mean",
+    hint: "Name them: `/ops helm install RELEASE REPOSITORY/CHART -n NAMESPACE` or `/ops helm uninstall RELEASE -n NAMESPACE`",
     read: "help helm",
   },
   {

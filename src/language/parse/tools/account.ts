@@ -63,8 +63,10 @@ function findUnusedItems(list: string, isSame: (other: string) => boolean): read
 
 function findUnusedParts(match: Match, word: string, at: number): readonly LeftOut[] {
   const unused = findUnusedItems(word, (other) => isSameWith(match, { words: match.line.words.with(at, other) }));
-  const kind = match.translation.harmlessWords?.includes(at) ? "harmless" : "word";
-  return unused.length === 0 ? [] : [{ kind, text: unused.join(",") }];
+  if (unused.length === 0) return [];
+  const { harmlessWords = [], doubtfulWords = [] } = match.translation;
+  if (doubtfulWords.includes(at)) return [{ kind: "flag", text: word }];
+  return [{ kind: harmlessWords.includes(at) ? "harmless" : "word", text: unused.join(",") }];
 }
 
 /** Returns the words to add to the command, which are none if it has the flag's meaning already. */

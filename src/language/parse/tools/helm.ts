@@ -12,6 +12,33 @@ const upgrade =
   ({ words: [release = "", chart = ""] }: Line) =>
     isLocal(chart) ? null : `helm upgrade ${release} ${flags}`;
 
+/** With --repo, the chart is named by its repository's address. */
+function chartOf(line: Line): string | null {
+  const [, chart] = line.words;
+  if (chart === undefined || isLocal(chart)) return null;
+  const repository = flagValue(line, "repo");
+  return repository ? `${repository.replace(/\/+$/, "")}/${chart}` : chart;
+}
+
+function install(line: Line): string | null {
+  const chart = chartOf(line);
+  return chart && `helm install ${line.words[0]} ${chart}`;
+}
+
+function upgradeOrInstall(line: Line): string | null {
+  const chart = chartOf(line);
+  const isAsked = [null, "true"].some((on) => flagValue(line, "i", "install") === on);
+  return isAsked && chart !== null ? `helm upgrade ${line.words[0]} --or-install ${chart}` : null;
+}
+
+/** Without a value to change, nothing would be left of the line. */
+function withOwnChart({ words: [release], flags }: Line): string | null {
+  return flags.some(([name]) => name === "set" || name === "set-string") ? `helm upgrade ${release}` : null;
+}
+
+const upgradeFlags = harmless("i install cleanup-on-fail");
+const installFlags = { ...implied("i install"), ...harmless("cleanup-on-fail hide-notes render-subchart-notes") };
+
 /** Revision 0 stands for the previous one, as no revision does. */
 const rollback = ({ words }: Line): string =>
   `helm rollback ${words.length === 2 && words[1] === "0" ? words[0] : words.join(" ")}`;
@@ -21,6 +48,7 @@ const statuses = ["deployed", "failed", "pending", "superseded", "uninstalled", 
 /** Helm's filter is a regular expression, and the bot's a part of the name. */
 const filter = (value: string): string | null => (/^[\w-]+$/.test(value) ? `--filter ${value}` : null);
 
+const noLocalChart = "The bot can't read a chart from your files.";
 const keepsChart = "The release keeps its own chart and its other values.";
 
 export const helm: Tool = {
@@ -72,22 +100,45 @@ export const helm: Tool = {
     { typed: "rollback", command: rollback },
     {
       typed: "upgrade",
-      command: upgrade(""),
-      note: keepsChart,
-      harmlessWords: [1],
-      flags: harmless("i install create-namespace cleanup-on-fail"),
+      command: upgradeOrInstall,
+      note: `${keepsChart} If there is none, it is installed.`,
+      flags: installFlags,
     },
-    ...["upgrade", "diff upgrade", "template|lint|package|dependency|dep"].map((typed) => ({
+    { typed: "upgrade", command: upgrade(""), note: keepsChart, harmlessWords: [1], flags: upgradeFlags },
+    ...["upgrade", "diff upgrade"].map((typed) => ({
       typed,
-      command: "help helm upgrade",
-      instead: "The bot can't read a chart from your files. It changes a release's values or its chart's version.",
+      command: withOwnChart,
+      note: `${noLocalChart} This takes the release's own chart and its other values.`,
+      doubtfulWords: [1],
+      flags: upgradeFlags,
     })),
-    { typed: "diff", command: "helm diff {*}" },
+    { typed: "install", command: install, flags: installFlags },
     {
-      typed: "install|uninstall|delete|del",
-      command: "helm list",
-      instead: "The bot can't install or uninstall a release.",
+      typed: "install",
+      command: ({ words }) => (words.length === 1 && !isLocal(words[0] ?? "") ? "help helm install" : null),
+      instead: "An installation needs a release's name and a chart. The bot generates no name.",
     },
+    ...["install", "upgrade", "diff upgrade", "template|lint|package|dependency|dep"].map((typed) => ({
+      typed,
+      command: typed === "install" ? "help helm install" : "help helm upgrade",
+      instead: `${noLocalChart} Publish it in a configured repository, or attach the output of helm template to \`/ops apply\`.`,
+    })),
+    {
+      typed: "uninstall|delete|del|un",
+      command: "helm uninstall {1}",
+      valueFlags: "cascade",
+      flags: {
+        ...implied("purge"),
+        ...harmless("ignore-not-found"),
+        cascade: (value) => (value === "background" ? "" : null),
+      },
+    },
+    {
+      typed: "uninstall|delete|del|un",
+      command: "help helm uninstall",
+      instead: "The bot uninstalls one release in each request.",
+    },
+    { typed: "diff", command: "helm diff {*}" },
     {
       typed: "repo|search|show|inspect|pull|registry|plugin|version|env",
       command: "helm list",

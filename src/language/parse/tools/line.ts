@@ -51,6 +51,8 @@ export interface Translation {
   readonly switches?: string;
   /** The indexes of words without which the change is the same. They are still named as left out. */
   readonly harmlessWords?: readonly number[];
+  /** The indexes of words without which it may be another change. Like an unknown flag, they leave only a dry run. */
+  readonly doubtfulWords?: readonly number[];
   /** Describes what the command does differently. */
   readonly note?: string | ((line: Line) => string);
   /** The command's target is an app, and stands for the one of its workloads that fits this. Pure. */
