@@ -48,6 +48,10 @@ export function tarball(entries: readonly (readonly [string, string | Buffer, st
     header.write(name, 0, 100);
     header.write(data.length.toString(8).padStart(11, "0"), 124);
     header.write(type, 156);
+    header.write("0000644", 100);
+    // The checksum counts its own field as spaces.
+    const checksum = header.fill(" ", 148, 156).reduce((sum, byte) => sum + byte, 0);
+    header.write(`${checksum.toString(8).padStart(6, "0")}\0`, 148);
     return [header, data, Buffer.alloc(-data.length & 511)];
   });
   return gzipSync(Buffer.concat([...blocks, Buffer.alloc(1_024)]), { level: 1 });

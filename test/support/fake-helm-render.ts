@@ -1,7 +1,8 @@
-// Renders a chart for the fake `helm`. A template is one object in JSON, with `{{ .Values.PATH }}` inside texts and
-// `{{ toJson .Values.PATH }}` for whole values. The real Helm renders such a chart alike.
+// Renders a chart for the fake `helm`. A template is one object in JSON, with `{{ .Values.PATH }}` or `{{ .Release.Name }}`
+// inside texts and `{{ toJson .Values.PATH }}` for whole values. The real Helm renders such a chart alike.
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
+import { listFiles } from "../../src/integrations/kubernetes/helm/archive.ts";
 
 type Values = { readonly [key: string]: unknown };
 
@@ -34,13 +35,28 @@ export function renderChart(templates: Readonly<Record<string, string>>, default
   };
 }
 
-/** What `helm upgrade` stores for the chart in this folder, with these values in JSON. */
-export function renderFolder(folder: string, given: string) {
-  const read = (...path: readonly string[]): string => readFileSync(join(folder, ...path), "utf8");
-  const names = readdirSync(join(folder, "templates")).toSorted();
-  const templates = Object.fromEntries(names.map((name) => [`templates/${name}`, read("templates", name)]));
+/** By their paths in the chart, which is a folder or an archive. */
+export async function readChart(path: string): Promise<ReadonlyMap<string, string>> {
+  if (path.endsWith(".tgz")) {
+    const files = (await listFiles(readFileSync(path))) ?? [];
+    return new Map(files.map(({ name, data }) => [name.replace(/^[^/]*\//, ""), data.toString()]));
+  }
+  const files = readdirSync(path, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const paths = files.map(({ parentPath, name }) => join(parentPath, name));
+  return new Map(paths.map((file) => [relative(path, file), readFileSync(file, "utf8")]));
+}
+
+/** What Helm stores for the chart at this path, with these values in JSON. */
+export async function renderRelease(name: string, path: string, given: string) {
+  const all = await readChart(path);
+  const read = (file: string): string => all.get(file) ?? "";
+  const inFolder = (folder: string) => [...all.keys()].filter((file) => file.startsWith(folder)).toSorted();
+  const stored = (folder: string) => inFolder(folder).map((file) => ({ name: file, data: btoa(read(file)) }));
+  const templates = Object.fromEntries(
+    inFolder("templates/").map((file) => [file, read(file).replaceAll("{{ .Release.Name }}", name)]),
+  );
   const [values, config] = [JSON.parse(read("values.yaml")), JSON.parse(given)];
   const { manifest, hooks } = renderChart(templates, values, config);
-  const files = Object.entries(templates).map(([name, text]) => ({ name, data: btoa(text) }));
-  return { manifest, hooks, config, chart: { metadata: JSON.parse(read("Chart.yaml")), values, templates: files } };
+  const metadata = JSON.parse(read("Chart.yaml"));
+  return { name, manifest, hooks, config, chart: { metadata, values, templates: stored("templates/"), files: stored("crds/") } };
 }

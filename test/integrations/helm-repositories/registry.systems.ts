@@ -31,6 +31,9 @@ for (const auth of ["htpasswd", "token"] as const)
       (await openRepositories([registry.entry], password).all[0]?.examine())?.message;
 
     assert.deepEqual(await pulled({}), readFileSync(archive));
+    const [listing] = chartRepositoriesFor(openRepositories([registry.entry], registry.password), "production");
+    assert.deepEqual(await listing?.versions("store", openManifests()), ["1.0.0+build.7"]);
+    assert.deepEqual(await listing?.versions("other", openManifests()), []);
     for (const absent of [{ version: "2.0.0" }, { name: "other" }, { name: "private" }])
       assert.equal(await pulled(absent), null);
     assert.match(String(await pulled({ password: "wrong-password" })), /does not accept the bot's credential/);
