@@ -6,7 +6,10 @@ import { allowingRules } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { loadRules, outcome, questionFor, twoApprovals } from "./yaml-policy.ts";
 
-const commands = { "helm install": "helm install blog company/blog -n web", "helm uninstall": "helm uninstall blog -n web" };
+const commands = {
+  "helm install": "helm install blog company/blog -n web",
+  "helm uninstall": "helm uninstall blog -n web",
+};
 const named = "{ name: releases, when: { verbs: [helm install, helm uninstall] }, allow: true }";
 
 function decide(rules: readonly string[], command: string) {
@@ -15,11 +18,20 @@ function decide(rules: readonly string[], command: string) {
 }
 
 test("Guarantee (policy): Only a rule that lists helm install or helm uninstall permits it, or gives it rights", () => {
-  for (const verbs of ['["*"]', '["helm *", apply, delete]', '["helm install*", "helm un*", apply, delete]', "[helm upgrade, apply, delete]"]) {
+  for (const verbs of [
+    '["*"]',
+    '["helm *", apply, delete]',
+    '["helm install*", "helm un*", apply, delete]',
+    "[helm upgrade, apply, delete]",
+  ]) {
     const rules = [`{ name: wide, when: { actions: change, verbs: ${verbs} }, allow: true }`, twoApprovals];
     for (const [name, command] of Object.entries(commands)) {
       const decision = decide(rules, command);
-      assert.match(decision.kind === "deny" ? decision.reason : "", new RegExp(`Only a rule with “verbs: ${name}”`), verbs);
+      assert.match(
+        decision.kind === "deny" ? decision.reason : "",
+        new RegExp(`Only a rule with “verbs: ${name}”`),
+        verbs,
+      );
       const cluster = { name: "production", environment: "production" };
       assert.deepEqual(allowingRules(loadRules(rules).policy, { name, kind: "change" }, cluster), []);
     }
@@ -29,7 +41,15 @@ test("Guarantee (policy): Only a rule that lists helm install or helm uninstall 
 test("wildcards still deny them, and ask for their approvals", () => {
   for (const command of Object.values(commands)) {
     assert.equal(outcome(decide([named, twoApprovals], command)), "2 of platform");
-    assert.equal(outcome(decide([named, twoApprovals, '{ name: never, when: { verbs: "helm *", namespaces: web }, deny: No. }'], command)), "never");
+    assert.equal(
+      outcome(
+        decide(
+          [named, twoApprovals, '{ name: never, when: { verbs: "helm *", namespaces: web }, deny: No. }'],
+          command,
+        ),
+      ),
+      "never",
+    );
   }
 });
 
@@ -42,5 +62,8 @@ test("one refusal names every verb that lacks a rule", () => {
   const question = { ...questionFor(config, "helm rollback blog -n web"), typed: "helm rollback" };
   const steps = ["rollback", "apply", "apply", "delete"].map((verb) => ({ ...question, verb, step: verb }));
   const decision = decidePolicy(config.policy, { ...question, steps });
-  assert.match(decision.kind === "deny" ? decision.reason : "", /may not use “rollback”.* also counts as “apply” and “delete”, which/);
+  assert.match(
+    decision.kind === "deny" ? decision.reason : "",
+    /may not use “rollback”.* also counts as “apply” and “delete”, which/,
+  );
 });

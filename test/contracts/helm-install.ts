@@ -4,7 +4,15 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { type JsonObject, textAt } from "../../src/core/json/json.ts";
-import { approve, idOf, messageText, requestAndComplete, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { linkOf } from "../support/linked.ts";
 import { type ChartShelf, chartPassword, definitionOf, ofRelease, siteChart } from "../support/published-charts.ts";
 import { withRule } from "../support/secret-reader.ts";
@@ -88,36 +96,48 @@ export async function installContract(t: TestContext, stage: InstallStage): Prom
   });
   for (const version of ["1.9.0", "1.10.0", "2.0.0-rc.1"]) shelf.publish(siteChart(version));
 
-  await t.test("Guarantee (delivery): An installation writes the approved version, even after a newer one is published", async () => {
-    const card = await requestChange(env, ana, there("helm install news company/site"));
-    assert.match(messageText(card), /Install chart site-1\.10\.0 as Helm release news/);
-    assert.match(messageText(card), /chart site 1\.10\.0 from company, sha256:.*create \S+deployment\/news/s);
-    shelf.publish(siteChart("1.11.0"));
-    await approve(env, ben, card);
-    assert.match(await waitForCardText(env, card, ended), /is done and verified/);
-    assert.deepEqual([await statusOf("news"), await imageOf("news")], ["deployed", "registry.test/app:v1.10.0"]);
-    assert.match(await say("helm install news company/site"), /exists already, and is deployed at revision 1/);
-  });
+  await t.test(
+    "Guarantee (delivery): An installation writes the approved version, even after a newer one is published",
+    async () => {
+      const card = await requestChange(env, ana, there("helm install news company/site"));
+      assert.match(messageText(card), /Install chart site-1\.10\.0 as Helm release news/);
+      assert.match(messageText(card), /chart site 1\.10\.0 from company, sha256:.*create \S+deployment\/news/s);
+      shelf.publish(siteChart("1.11.0"));
+      await approve(env, ben, card);
+      assert.match(await waitForCardText(env, card, ended), /is done and verified/);
+      assert.deepEqual([await statusOf("news"), await imageOf("news")], ["deployed", "registry.test/app:v1.10.0"]);
+      assert.match(await say("helm install news company/site"), /exists already, and is deployed at revision 1/);
+    },
+  );
 
   await t.test("--or-install upgrades a release that exists, and installs one that does not", async () => {
-    assert.match(await complete("helm upgrade news --or-install company/site --set tag=v2"), /Upgrade Helm release news/);
-    assert.match(await complete("helm upgrade sport --or-install site --set tag=v3"), /Install chart site-1\.11\.0 .* with tag=v3/);
+    assert.match(
+      await complete("helm upgrade news --or-install company/site --set tag=v2"),
+      /Upgrade Helm release news/,
+    );
+    assert.match(
+      await complete("helm upgrade sport --or-install site --set tag=v3"),
+      /Install chart site-1\.11\.0 .* with tag=v3/,
+    );
     assert.deepEqual([await imageOf("news"), await imageOf("sport")], ["registry.test/app:v2", "registry.test/app:v3"]);
   });
 
-  await t.test("Guarantee (delivery): An approved installation never upgrades, and an approved upgrade never installs", async () => {
-    const install = await requestChange(env, ana, there("helm upgrade late --or-install site --set tag=v4"));
-    await complete("helm install late site --version 1.9.0");
-    await approve(env, ben, install);
-    assert.match(await waitForCardText(env, install, ended), /Nothing was changed.*exists already/s);
-    assert.equal(await imageOf("late"), "registry.test/app:v1.9.0");
+  await t.test(
+    "Guarantee (delivery): An approved installation never upgrades, and an approved upgrade never installs",
+    async () => {
+      const install = await requestChange(env, ana, there("helm upgrade late --or-install site --set tag=v4"));
+      await complete("helm install late site --version 1.9.0");
+      await approve(env, ben, install);
+      assert.match(await waitForCardText(env, install, ended), /Nothing was changed.*exists already/s);
+      assert.equal(await imageOf("late"), "registry.test/app:v1.9.0");
 
-    const upgrade = await requestChange(env, ana, there("helm upgrade late --or-install site --set tag=v4"));
-    await complete("helm uninstall late");
-    await approve(env, ben, upgrade);
-    assert.match(await waitForCardText(env, upgrade, ended), /Nothing was changed.*There is no Helm release late/s);
-    assert.deepEqual([await live("Deployment", "late"), await statusOf("late")], [null, ""]);
-  });
+      const upgrade = await requestChange(env, ana, there("helm upgrade late --or-install site --set tag=v4"));
+      await complete("helm uninstall late");
+      await approve(env, ben, upgrade);
+      assert.match(await waitForCardText(env, upgrade, ended), /Nothing was changed.*There is no Helm release late/s);
+      assert.deepEqual([await live("Deployment", "late"), await statusOf("late")], [null, ""]);
+    },
+  );
 
   await t.test("an uninstallation that keeps its history is undone by a rollback", async () => {
     assert.match(await complete("helm uninstall sport --keep-history"), /Its history of 1 revision stays/);
@@ -131,29 +151,42 @@ export async function installContract(t: TestContext, stage: InstallStage): Prom
     assert.deepEqual([await statusOf("sport", 1), await statusOf("sport", 2)], ["", ""]);
   });
 
-  await t.test("Guarantee (delivery): An uninstallation deletes what its card says, and nothing that it says stays", async () => {
-    const objects = [
-      ofRelease("PersistentVolumeClaim", "-data", claim),
-      ...["-kept", "-marked", "-taken"].map((suffix) => ofRelease("ConfigMap", suffix, {}, suffix === "-kept" ? keep : {})),
-    ];
-    shelf.publish({ name: "store", objects });
-    await complete("helm install db store");
-    const labels = { "app.kubernetes.io/managed-by": "Helm" };
-    const owner = (name: string) => ({ "meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": namespace });
-    await put(configMap("db-marked", { labels, annotations: { ...owner("db"), ...keep.annotations } }));
-    await put(configMap("db-taken", { labels, annotations: owner("news") }));
+  await t.test(
+    "Guarantee (delivery): An uninstallation deletes what its card says, and nothing that it says stays",
+    async () => {
+      const objects = [
+        ofRelease("PersistentVolumeClaim", "-data", claim),
+        ...["-kept", "-marked", "-taken"].map((suffix) =>
+          ofRelease("ConfigMap", suffix, {}, suffix === "-kept" ? keep : {}),
+        ),
+      ];
+      shelf.publish({ name: "store", objects });
+      await complete("helm install db store");
+      const labels = { "app.kubernetes.io/managed-by": "Helm" };
+      const owner = (name: string) => ({
+        "meta.helm.sh/release-name": name,
+        "meta.helm.sh/release-namespace": namespace,
+      });
+      await put(configMap("db-marked", { labels, annotations: { ...owner("db"), ...keep.annotations } }));
+      await put(configMap("db-taken", { labels, annotations: owner("news") }));
 
-    const card = await complete("helm uninstall db");
-    assert.match(card, /its volume may be deleted with all data/);
-    assert.match(card, /Kept by helm.sh\/resource-policy: ConfigMap db-kept and ConfigMap db-marked\./);
-    assert.match(card, /not marked as this release's: ConfigMap db-taken\..*history of 1 revision is deleted/s);
-    assert.deepEqual([await live("PersistentVolumeClaim", "db-data"), await statusOf("db")], [null, ""]);
-    for (const name of ["db-kept", "db-marked", "db-taken"]) assert.notEqual(await live("ConfigMap", name), null, name);
-  });
+      const card = await complete("helm uninstall db");
+      assert.match(card, /its volume may be deleted with all data/);
+      assert.match(card, /Kept by helm.sh\/resource-policy: ConfigMap db-kept and ConfigMap db-marked\./);
+      assert.match(card, /not marked as this release's: ConfigMap db-taken\..*history of 1 revision is deleted/s);
+      assert.deepEqual([await live("PersistentVolumeClaim", "db-data"), await statusOf("db")], [null, ""]);
+      for (const name of ["db-kept", "db-marked", "db-taken"])
+        assert.notEqual(await live("ConfigMap", name), null, name);
+    },
+  );
 
   await t.test("an installation takes over only what a release of its name has left", async () => {
     assert.match(await say("helm install db store"), /db-taken.* exists and (does not belong|cannot be imported)/);
-    shelf.publish({ name: "store", version: "1.1.0", objects: [ofRelease("ConfigMap", "-kept", { data: { a: "b" } }, keep)] });
+    shelf.publish({
+      name: "store",
+      version: "1.1.0",
+      objects: [ofRelease("ConfigMap", "-kept", { data: { a: "b" } }, keep)],
+    });
     const card = await complete("helm install db store");
     assert.match(card, /Helm takes over .*: ConfigMap db-kept.*would not restore the objects that exist now/s);
     assert.equal(textAt(await live("ConfigMap", "db-kept"), "data", "a"), "b");

@@ -5,25 +5,44 @@ import { test } from "node:test";
 import { textAt } from "../../src/core/json/json.ts";
 import { ended } from "../contracts/helm-install.ts";
 import { breakGlass, breakGlassSection } from "../support/break-glass.ts";
-import { approve, idOf, messageText, requestAndComplete, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
 import { useFakeHelm } from "../support/helm-release.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { ofRelease, serveCharts, siteChart } from "../support/published-charts.ts";
-import { grantAccountRights, noRateLimit, startApprovedRun, waitForRunText, withRunbooks, accountUser } from "../support/runbooks.ts";
+import {
+  accountUser,
+  grantAccountRights,
+  noRateLimit,
+  startApprovedRun,
+  waitForRunText,
+  withRunbooks,
+} from "../support/runbooks.ts";
 import { faultOnce, holdDuring, isWriteTo, writesFor } from "../support/scenario-steps.ts";
 import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 import { makeAdmin, makeBotAdmin } from "./ways/stage.ts";
 
 const approvals = { count: 1, from: ["payments-leads", "platform"] };
 const rules = [
-  { name: "releases", when: { verbs: ["helm install", "helm uninstall"], namespaces: ["shop", "web", "closed"] }, approvals },
+  { name: "releases", when: { verbs: ["helm install", "helm uninstall"], namespaces: ["shop", "default"] }, approvals },
   { name: "runs", when: { verbs: "run runbook" }, approvals },
-  { name: "closed", when: { verbs: "apply", namespaces: "web" }, deny: "Nothing is applied there." },
+  { name: "closed", when: { verbs: "apply", namespaces: "default" }, deny: "Nothing is applied there." },
   { name: "precious", when: { verbs: "delete", labels: { precious: "yes" } }, deny: "It is precious." },
-  { name: "no-old", when: { verbs: "helm install", args: { chart: "company/site", version: "0.*" } }, deny: "Too old." },
+  {
+    name: "no-old",
+    when: { verbs: "helm install", args: { chart: "company/site", version: "0.*" } },
+    deny: "Too old.",
+  },
 ];
-const runbooks = { preview: { steps: [{ name: "install", run: "helm install preview company/site" }] } };
+const runbooks = { preview: { steps: [{ name: "install", command: "helm install preview company/site" }] } };
 
 test("what holds back an installation or an uninstallation", async (t) => {
   useFakeHelm(t);
@@ -41,27 +60,41 @@ test("what holds back an installation or an uninstallation", async (t) => {
   const say = (line: string) => sendCommand(env, ana, line.includes(" -n ") ? line : `${line} -n shop`);
   const install = (name: string) => requestAndComplete(env, ana, `helm install ${name} site -n shop`);
   const live = (kind: string, name: string) => cluster.objects.get({ kind, namespace: "shop", name });
-  const statusOf = (name: string) => textAt(live("Secret", `sh.helm.release.v1.${name}.v1`), "metadata", "labels", "status");
-  const configMap = (name: string, metadata = {}) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "shop", ...metadata } });
-
-  await t.test("Guarantee (policy): What denies apply or delete of an object denies a release that has it", async () => {
-    shelf.publish({ name: "far", objects: [ofRelease("ConfigMap", "", {}, { namespace: "web" })] });
-    assert.match(await say("helm install far far"), /Nothing is applied there/);
-
-    shelf.publish({ name: "hooked", objects: [ofRelease("ConfigMap", "", {}, { annotations: { "helm.sh/hook": "pre-install" } })] });
-    cluster.objects.put(configMap("jewel", { labels: { precious: "yes" } }));
-    assert.match(await say("helm install jewel hooked"), /It is precious/);
-
-    await install("gem");
-    const { metadata } = live("ConfigMap", "gem-settings") as { metadata: { labels: object } };
-    cluster.objects.put(configMap("gem-settings", { ...metadata, labels: { ...metadata.labels, precious: "yes" } }));
-    assert.match(await say("helm uninstall gem"), /It is precious/);
+  const statusOf = (name: string) =>
+    textAt(live("Secret", `sh.helm.release.v1.${name}.v1`), "metadata", "labels", "status");
+  const configMap = (name: string, metadata = {}) => ({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name, namespace: "shop", ...metadata },
   });
+
+  await t.test(
+    "Guarantee (policy): What denies apply or delete of an object denies a release that has it",
+    async () => {
+      shelf.publish({ name: "far", objects: [ofRelease("ConfigMap", "", {}, { namespace: "default" })] });
+      assert.match(await say("helm install far far"), /Nothing is applied there/);
+
+      shelf.publish({
+        name: "hooked",
+        objects: [ofRelease("ConfigMap", "", {}, { annotations: { "helm.sh/hook": "pre-install" } })],
+      });
+      cluster.objects.put(configMap("jewel", { labels: { precious: "yes" } }));
+      assert.match(await say("helm install jewel hooked"), /It is precious/);
+
+      await install("gem");
+      const { metadata } = live("ConfigMap", "gem-settings") as { metadata: { labels: object } };
+      cluster.objects.put(configMap("gem-settings", { ...metadata, labels: { ...metadata.labels, precious: "yes" } }));
+      assert.match(await say("helm uninstall gem"), /It is precious/);
+    },
+  );
 
   await t.test("rules see one spelling of a chart, and --or-install is decided as the installation", async () => {
     for (const chart of ["site", "company/site", `${shelf.url}/site`])
       assert.match(await say(`helm install old ${chart} --version 0.9.0`), /Too old/, chart);
-    assert.match(await say("helm upgrade old --or-install site -n monitoring"), /Only a rule with “verbs: helm install”/);
+    assert.match(
+      await say("helm upgrade old --or-install site -n monitoring"),
+      /Only a rule with “verbs: helm install”/,
+    );
   });
 
   await t.test("a chart that is not in a configured repository is declined with the way to go", async () => {
@@ -73,15 +106,27 @@ test("what holds back an installation or an uninstallation", async (t) => {
   });
 
   await t.test("pasted lines are offered, with what they leave out", async () => {
-    assert.match(await say("helm upgrade --install a company/site --wait"), /helm upgrade a --or-install company\/site -n shop/);
-    assert.match(await say("helm install a company/site -f values.yaml --atomic"), /Left out: “-f values.yaml”, “--atomic”.*only a dry run/s);
-    assert.match(await say("helm del gem --keep-history"), /helm uninstall gem --keep-history -n shop/);
-    assert.match(await say("helm upgrade gem ./chart --reuse-values --set tag=v2"), /own chart.*helm upgrade gem --set tag=v2 .*--dry-run/s);
+    assert.match(
+      await say("helm upgrade --install a company/site --wait"),
+      /helm upgrade a --namespace shop --or-install company\/site/,
+    );
+    assert.match(
+      await say("helm install a company/site -f values.yaml --atomic"),
+      /Left out: “-f values.yaml”, “--atomic”.*only a dry run/s,
+    );
+    assert.match(await say("helm del gem --keep-history"), /helm uninstall gem .*--keep-history/);
+    assert.match(
+      await say("helm upgrade gem ./chart --reuse-values --set tag=v2"),
+      /helm upgrade gem .*--set tag=v2 .*--dry-run.*own chart/s,
+    );
   });
 
   await t.test("Guarantee (emergencies): Break-glass installs or uninstalls only if it lists that verb", async () => {
     const installing = await requestChange(env, ana, "helm install rushed site -n shop");
-    assert.match(await sendCommand(env, ana, `breakglass ${idOf(installing)} because it is urgent`), /unless its “when.verbs” lists it/);
+    assert.match(
+      await sendCommand(env, ana, `breakglass ${idOf(installing)} because it is urgent`),
+      /unless its “when.verbs” lists it/,
+    );
     await approve(env, ben, installing);
     await waitForCardText(env, installing, /is done/);
 
@@ -92,23 +137,26 @@ test("what holds back an installation or an uninstallation", async (t) => {
 
   await t.test("a freeze of one workload stops the uninstallation of its release", async () => {
     await install("icy");
-    await requestAndComplete(env, ana, "freeze shop/deployment/icy --for 1h because it is measured", /is done/);
+    await requestAndComplete(env, ana, "freeze shop/deployment/icy 1h because it is measured", /is done/);
     assert.match(await say("helm uninstall icy"), /blocked by a freeze/);
   });
 
-  await t.test("Guarantee (delivery): An object that is made anew during an uninstallation stays, and so does the history", async () => {
-    await install("raced");
-    const card = await requestChange(env, ana, "helm uninstall raced -n shop");
-    const replaced = holdDuring({ cluster, clock }, isWriteTo("raced"), async () => {
-      cluster.objects.delete({ kind: "ConfigMap", namespace: "shop", name: "raced-settings" });
-      cluster.objects.put(configMap("raced-settings"));
-    });
-    await approve(env, ben, card);
-    await replaced;
-    assert.match(await waitForCardText(env, card, ended), /Revision 1 is uninstalling/);
-    assert.ok(live("ConfigMap", "raced-settings"));
-    assert.match(await requestAndComplete(env, ana, "helm uninstall raced -n shop"), /not marked as this release's/);
-  });
+  await t.test(
+    "Guarantee (delivery): An object that is made anew during an uninstallation stays, and so does the history",
+    async () => {
+      await install("raced");
+      const card = await requestChange(env, ana, "helm uninstall raced -n shop");
+      const replaced = holdDuring({ cluster, clock }, isWriteTo("raced"), async () => {
+        cluster.objects.delete({ kind: "ConfigMap", namespace: "shop", name: "raced-settings" });
+        cluster.objects.put(configMap("raced-settings"));
+      });
+      await approve(env, ben, card);
+      await replaced;
+      assert.match(await waitForCardText(env, card, ended), /Revision 1 is uninstalling/);
+      assert.ok(live("ConfigMap", "raced-settings"));
+      assert.match(await requestAndComplete(env, ana, "helm uninstall raced -n shop"), /not marked as this release's/);
+    },
+  );
 
   await t.test("Guarantee (delivery): Helm deletes nothing before it has marked the approved revision", async () => {
     await install("unmarked");
@@ -116,7 +164,10 @@ test("what holds back an installation or an uninstallation", async (t) => {
     faultOnce(cluster, isWriteTo("sh.helm.release.v1.unmarked.v1"), { status: 403 });
     await approve(env, ben, card);
     assert.match(await waitForCardText(env, card, ended), /The release is still there/);
-    assert.deepEqual(writesFor(cluster, idOf(card)).filter(({ method }) => method === "DELETE"), []);
+    assert.deepEqual(
+      writesFor(cluster, idOf(card)).filter(({ method }) => method === "DELETE"),
+      [],
+    );
     assert.ok(live("Deployment", "unmarked"));
   });
 
@@ -125,16 +176,21 @@ test("what holds back an installation or an uninstallation", async (t) => {
     assert.equal(statusOf("preview"), "deployed");
   });
 
-  await t.test("Guarantee (emergencies): A halt stops an uninstallation between two objects, and keeps its history", async () => {
-    await install("halted");
-    const card = await requestChange(env, ana, "helm uninstall halted -n shop");
-    assert.match(messageText(card), /delete \S+deployment\/halted/);
-    const halted = holdDuring({ cluster, clock }, isWriteTo("halted"), () => sendCommand(env, finn, "halt because it is the wrong one"));
-    await approve(env, ben, card);
-    await halted;
-    assert.match(await waitForCardText(env, card, ended), /Revision 1 is uninstalling. Some objects may be gone/);
-    assert.ok(live("ConfigMap", "halted-settings"));
-  });
+  await t.test(
+    "Guarantee (emergencies): A halt stops an uninstallation between two objects, and keeps its history",
+    async () => {
+      await install("halted");
+      const card = await requestChange(env, ana, "helm uninstall halted -n shop");
+      assert.match(messageText(card), /delete \S+deployment\/halted/);
+      const halted = holdDuring({ cluster, clock }, isWriteTo("halted"), () =>
+        sendCommand(env, finn, "halt because it is the wrong one"),
+      );
+      await approve(env, ben, card);
+      await halted;
+      assert.match(await waitForCardText(env, card, ended), /Revision 1 is uninstalling. Some objects may be gone/);
+      assert.ok(live("ConfigMap", "halted-settings"));
+    },
+  );
 });
 
 test("Guarantee (execution): A bot that dies during an installation or an uninstallation does not run Helm again", async (t) => {
@@ -150,7 +206,12 @@ test("Guarantee (execution): A bot that dies during an installation or an uninst
 
   async function crashDuring(line: string, name: string): Promise<string> {
     const card = await requestChange(env, ana, `${line} -n shop`);
-    faultOnce(env.cluster, ({ method, path }) => method !== "GET" && path.includes(name), { status: 500 }, () => bot.kill());
+    faultOnce(
+      env.cluster,
+      ({ method, path }) => method !== "GET" && path.includes(name),
+      { status: 500 },
+      () => bot.kill(),
+    );
     await approve(env, ben, card);
     await bot.gone();
     aheadMs += 40_000;
@@ -158,9 +219,15 @@ test("Guarantee (execution): A bot that dies during an installation or an uninst
     return waitForCardText(env, card, ended);
   }
 
-  assert.match(await crashDuring("helm install frail site", "/configmaps"), /Not confirmed. Revision 1 is pending-install/);
+  assert.match(
+    await crashDuring("helm install frail site", "/configmaps"),
+    /Not confirmed. Revision 1 is pending-install/,
+  );
   assert.match(await crashDuring("helm uninstall frail", "/secrets/frail-login"), /Revision 1 is uninstalling/);
   await requestAndComplete(env, ana, "helm uninstall frail -n shop");
-  assert.deepEqual(env.cluster.objects.list("Secret", "shop").filter((one) => textAt(one, "metadata", "name").includes("frail")), []);
+  assert.deepEqual(
+    env.cluster.objects.list("Secret", "shop").filter((one) => textAt(one, "metadata", "name").includes("frail")),
+    [],
+  );
   await bot.stop();
 });

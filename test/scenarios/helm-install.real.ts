@@ -10,7 +10,16 @@ import { openRealHelm } from "../cluster/company/helm.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
-import { ended, finnsRights, type InstallStage, installContract, installKinds, installLinks, stageActions, withInstallRule } from "../contracts/helm-install.ts";
+import {
+  ended,
+  finnsRights,
+  type InstallStage,
+  installContract,
+  installKinds,
+  installLinks,
+  stageActions,
+  withInstallRule,
+} from "../contracts/helm-install.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
 import { requestAndComplete } from "../support/chat.ts";
 import { linkedPeople, printedRights, viewBinding, withMapping } from "../support/linked.ts";
@@ -51,7 +60,9 @@ test("installations and uninstallations with the real helm", async (t) => {
   const shelf = await serveCharts(t);
   const admin = (...args: readonly string[]) => output(cluster.kubectl("admin", ...args));
   const apply = async (text: string) =>
-    void (await output(cluster.kubectlWithInput("admin", text, "apply", "--server-side", "--force-conflicts", "-f", "-")));
+    void (await output(
+      cluster.kubectlWithInput("admin", text, "apply", "--server-side", "--force-conflicts", "-f", "-"),
+    ));
   for (const name of [namespace, botNamespace]) await createNamespace(cluster, name);
   await admin("create", "serviceaccount", "bot", "-n", botNamespace);
 
@@ -64,12 +75,19 @@ test("installations and uninstallations with the real helm", async (t) => {
   const env = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   t.after(() => cluster.stop());
 
-  const printed = await printedRights(["--config", env.configFile, `--kinds=${installKinds}`, `--bot=${botNamespace}/bot`]);
+  const printed = await printedRights([
+    "--config",
+    env.configFile,
+    `--kinds=${installKinds}`,
+    `--bot=${botNamespace}/bot`,
+  ]);
   const items = [...printed, ...finnsRights(`${namespace}-finn`), viewBinding("oidc:readers", namespace)];
   // Other tests bind roles of the same names.
   await apply(
     JSON.stringify({ apiVersion: "v1", kind: "List", items }, (key, value) =>
-      key === "metadata" || key === "roleRef" ? { ...value, name: value.name.replace(/^countersign(?=:|$)/, namespace) } : value,
+      key === "metadata" || key === "roleRef"
+        ? { ...value, name: value.name.replace(/^countersign(?=:|$)/, namespace) }
+        : value,
     ),
   );
   const { port } = await env.startBot({ wrapDirectory: linkedPeople(installLinks()), pace: noRateLimit });
@@ -91,7 +109,10 @@ test("installations and uninstallations with the real helm", async (t) => {
 
   await t.test("a chart may draw its passwords at random, and nothing else", async () => {
     shelf.publish({ name: "vault", files: { "templates/all.yaml": withRandomPassword } });
-    assert.match(await say("helm install vault vault --set dice=true"), /renders differently each time, in vault\/templates\/all/);
+    assert.match(
+      await say("helm install vault vault --set dice=true"),
+      /renders differently each time, in vault\/templates\/all/,
+    );
     assert.match(await complete("helm install vault vault --set size=2000000"), /draws these keys .*: password\./);
     assert.match(atob(textAt(await live("Secret", "vault"), "data", "password")), /^\w{24}$/);
     assert.equal(textAt(await live("ConfigMap", "vault"), "data", "size"), "2000000");
@@ -103,7 +124,11 @@ test("installations and uninstallations with the real helm", async (t) => {
   });
 
   await t.test("hooks run, and one that replaces an object says so", async () => {
-    const objects = [ofRelease("ConfigMap", "", {}), hook("-both", "pre-install,pre-delete"), hook("-last", "post-delete")];
+    const objects = [
+      ofRelease("ConfigMap", "", {}),
+      hook("-both", "pre-install,pre-delete"),
+      hook("-last", "post-delete"),
+    ];
     shelf.publish({ name: "hooked", objects });
     assert.match(await complete("helm install hooked hooked"), /hook pre-install: \S+configmap\/hooked-both/);
     const uid = textAt(await live("ConfigMap", "hooked-both"), "metadata", "uid");
@@ -114,9 +139,15 @@ test("installations and uninstallations with the real helm", async (t) => {
   });
 
   await t.test("a failed hook leaves the release, which --no-hooks then removes", async () => {
-    shelf.publish({ name: "stuck", objects: [ofRelease("ConfigMap", "", {}), hook("-bad", "pre-delete", { "no key": "" })] });
+    shelf.publish({
+      name: "stuck",
+      objects: [ofRelease("ConfigMap", "", {}), hook("-bad", "pre-delete", { "no key": "" })],
+    });
     await complete("helm install stuck stuck");
-    assert.match(await requestAndComplete(env, ana, there("helm uninstall stuck"), ended), /failed.*Revision 1 is uninstalling/s);
+    assert.match(
+      await requestAndComplete(env, ana, there("helm uninstall stuck"), ended),
+      /failed.*Revision 1 is uninstalling/s,
+    );
     assert.notEqual(await live("ConfigMap", "stuck"), null);
 
     assert.match(await complete("helm uninstall stuck --no-hooks"), /delete hooks do not run/);
@@ -128,7 +159,13 @@ test("installations and uninstallations with the real helm", async (t) => {
       packChart({ name, files: { "crds/all.yaml": JSON.stringify(definitionOf(`${name}s`, name.toUpperCase())) } });
     const dependencies = ["cog", "pin"].map((name) => ({ name, version: "1.0.0", condition: `${name}.enabled` }));
     const files = {
-      "Chart.yaml": JSON.stringify({ apiVersion: "v2", name: "kit", version: "1.0.0", kubeVersion: ">=1.30.0-0", dependencies }),
+      "Chart.yaml": JSON.stringify({
+        apiVersion: "v2",
+        name: "kit",
+        version: "1.0.0",
+        kubeVersion: ">=1.30.0-0",
+        dependencies,
+      }),
       "charts/cog-1.0.0.tgz": subchart("cog"),
       "charts/pin-1.0.0.tgz": subchart("pin"),
     };

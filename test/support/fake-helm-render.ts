@@ -58,5 +58,11 @@ export async function renderRelease(name: string, path: string, given: string) {
   const [values, config] = [JSON.parse(read("values.yaml")), JSON.parse(given)];
   const { manifest, hooks } = renderChart(templates, values, config);
   const metadata = JSON.parse(read("Chart.yaml"));
-  return { name, manifest, hooks, config, chart: { metadata, values, templates: stored("templates/"), files: stored("crds/") } };
+  return {
+    name,
+    manifest,
+    hooks,
+    config,
+    chart: { metadata, values, templates: stored("templates/"), files: stored("crds/") },
+  };
 }

@@ -98,7 +98,11 @@ async function applyObjects(next: JsonObject): Promise<void> {
     const path = pathOf(object);
     const exists = (await call("GET", path)).isOk;
     const isNew = !exists || action === "install";
-    await send(exists ? "PATCH" : "POST", exists ? path : path.replace(/\/[^/]+$/, ""), isNew ? asOwned(object) : object);
+    await send(
+      exists ? "PATCH" : "POST",
+      exists ? path : path.replace(/\/[^/]+$/, ""),
+      isNew ? asOwned(object) : object,
+    );
   }
   const kept = objectsOf(next).map(pathOf);
   for (const path of objectsOf(current).map(pathOf)) if (!kept.includes(path)) await remove(path);
@@ -130,7 +134,9 @@ async function uninstall(): Promise<void> {
   }
 
   if (flags.includes("--keep-history")) await update(current, "uninstalled").catch(() => undefined);
-  else for (const revision of [...history.keys()].sort((a, b) => a - b)) await send("DELETE", `${secrets}/${secretName(revision)}`);
+  else
+    for (const revision of [...history.keys()].sort((a, b) => a - b))
+      await send("DELETE", `${secrets}/${secretName(revision)}`);
 }
 
 try {

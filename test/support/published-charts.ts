@@ -67,7 +67,11 @@ export const siteChart = (version: string, more: readonly JsonObject[] = []): Pu
   objects: [
     ofRelease("Deployment", "", {
       apiVersion: "apps/v1",
-      spec: { replicas: 1, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } },
+      spec: {
+        replicas: 1,
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: { containers } },
+      },
     }),
     ofRelease("Secret", "-login", { stringData: { password: "{{ .Values.password }}" } }),
     ofRelease("ConfigMap", "-settings", { data: { copy: "{{ .Values.password }}" } }),

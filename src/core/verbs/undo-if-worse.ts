@@ -1,6 +1,7 @@
 // The parameter of `--undo-if-worse`, and the refusals of a change that can't be approved together with its undo.
 
 import { fullName, type ObjectRef } from "../kube/kube.ts";
+import { addsOrRemovesRelease } from "../records/helm.ts";
 import { type Refusal, refuse, withHint } from "../refusal.ts";
 
 const withoutFlag = "Type it without --undo-if-worse.";
@@ -23,7 +24,8 @@ export function noUndoOfVerb({ name, intent }: { readonly name: string; readonly
     return withHint(`${withoutFlag} If things get worse, its card says so and offers Undo.`, refusal);
   }
   const rollback = name.startsWith("helm ") ? "helm rollback RELEASE" : "rollback NAME";
-  const hint = `${withoutFlag} If a workload gets worse, the card says so. Then go back with \`/ops ${rollback}\``;
+  const advice = `If a workload gets worse, the card says so. Then go back with \`/ops ${rollback}\``;
+  const hint = addsOrRemovesRelease(name) ? withoutFlag : `${withoutFlag} ${advice}`;
   return withHint(hint, noExactUndo(`“${name}” has no exact undo. The help of each verb that has one lists the flag.`));
 }
 

@@ -49,6 +49,7 @@ function withCachedFetch(repository: ChartRepository): ChartRepository {
   let archive: ReturnType<ChartRepository["fetch"]> | undefined;
   return {
     name: repository.name,
+    versions: (name, manifests) => repository.versions(name, manifests),
     offers: (name) => repository.offers(name),
     fetch(chart, manifests) {
       archive ??= repository.fetch(chart, manifests);

@@ -26,7 +26,13 @@ test("Guarantee (delivery): Only those values of Secrets that were random in the
   const isApproved = (other: Parameters<typeof render>[0]) =>
     installFingerprint(render(other), lines, key) === installFingerprint(render(), lines, key);
   assert.ok(isApproved({ password: "ZA==", hook: "c", test: "c" }));
-  for (const other of [{ user: "ZA==" }, { label: "b" }, { setting: "b" }, { password: 'a"\ntype: "b' }, { hook: "{ a: b }" }])
+  for (const other of [
+    { user: "ZA==" },
+    { label: "b" },
+    { setting: "b" },
+    { password: 'a"\ntype: "b' },
+    { hook: "{ a: b }" },
+  ])
     assert.ok(!isApproved(other), JSON.stringify(other));
 });
 

@@ -10,7 +10,7 @@ import { formatDoubt } from "../../../kubernetes/reversal.ts";
 import { findHooks } from "./hooks.ts";
 import { previewTouchedObjects } from "./objects.ts";
 import { checkNotOwnedByFlux, checkNotPending } from "./obstacles.ts";
-import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs } from "./release.ts";
+import { type FoundRelease, findRelease, findRevision, type HelmPorts, type ReleaseArgs } from "./release.ts";
 import { planRun } from "./run.ts";
 
 /** A chart may hold any kind, so the admin lists the allowed kinds. Secrets are allowed only if they are listed. */
@@ -30,10 +30,14 @@ export async function findChangeableRelease(ports: HelmPorts, args: ReleaseArgs)
   return checkNotOwnedByFlux(found, current) ?? found.helm.checkProgram() ?? { ...found, current };
 }
 
-export function checkDeployed({ newest, title, words }: FoundRelease): Refusal | null {
+export function checkDeployed(found: FoundRelease): Refusal | null {
+  const { newest, title, words } = found;
   if (newest.status === "deployed") return null;
   const message = `Revision ${newest.revision} of ${title} is ${newest.status}, not deployed.`;
-  return refuse("unsupported-strategy", message, `Roll it back first: \`/ops helm rollback ${words}\``);
+  const hint = isRefusal(findRevision(found, undefined))
+    ? `It has no earlier revision to go back to. To install it anew, first remove it: \`/ops helm uninstall ${words}\``
+    : `Roll it back first: \`/ops helm rollback ${words}\``;
+  return refuse("unsupported-strategy", message, hint);
 }
 
 interface ReleaseSpec extends Pick<ReleaseChange, "base" | "set" | "assignments" | "numberTypes" | "chart"> {

@@ -35,9 +35,9 @@ export async function planUninstall(found: ChangeableRelease, options: Uninstall
   if (isRefusal(replaced)) return replaced;
 
   const flags = {
-    ...(options.keepHistory && { keepsHistory: true }),
-    ...(options.noHooks && { skipsHooks: true }),
-  } as const;
+    ...(options.keepHistory && { keepsHistory: true as const }),
+    ...(options.noHooks && { skipsHooks: true as const }),
+  };
   const deletions = deleted.map(({ object, live }) => previewDeletion(object, live));
   const run = await planRun(
     found,
