@@ -62,6 +62,8 @@ const setups = {
 const unplanned = {
   "helm upgrade": "it needs the real helm: helm.real.ts",
   "helm test": "it needs the real helm: helm.real.ts",
+  "helm install": "it needs a chart repository, and a rule of its own: helm-install-guards.test.ts",
+  "helm uninstall": "it needs a rule of its own: helm-install-guards.test.ts",
   promotion: "it needs a second cluster: promotion.test.ts",
   exec: "it needs a cluster that is open for commands, and a rule of its own: exec.test.ts",
   sql: "it needs a database, and a rule of its own: sql-plan.postgres.ts",

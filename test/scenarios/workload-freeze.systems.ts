@@ -29,7 +29,8 @@ const verbsByVerdict = {
     access review start, backup, cordon, freeze, halt, kill query, quarantine, renew, run, silence, spark rerun,
     spark suspend, unsilence, validate, window open`,
   unplanned: `
-    dataos apply, db cancel, db kill, extend, helm test, helm upgrade, operator apply, operator delete,
+    dataos apply, db cancel, db kill, extend, helm install, helm test, helm uninstall, helm upgrade,
+    operator apply, operator delete,
     policy apply, promotion, reschedule, resource apply, resource edit, retry, spark kill, spark resume, sql,
     uncordon, unfreeze, unhalt, unquarantine, unsuspend, window close, workflow deploy`,
 };
