@@ -137,7 +137,7 @@ test("what holds back an installation or an uninstallation", async (t) => {
 
   await t.test("a freeze of one workload stops the uninstallation of its release", async () => {
     await install("icy");
-    await requestAndComplete(env, ana, "freeze shop/deployment/icy 1h because it is measured", /is done/);
+    await requestAndComplete(env, ana, "freeze production:shop/deployment/icy because it is measured", /is done/);
     assert.match(await say("helm uninstall icy"), /blocked by a freeze/);
   });
 
