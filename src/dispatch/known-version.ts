@@ -1,5 +1,6 @@
 // Checks that this replica's version knows a request's verb, since two versions share the store during an upgrade.
 
+import { scalesSeveral } from "../changes/scaled.ts";
 import { pluginOfVerb } from "../core/config/plugins.ts";
 import { at } from "../core/json/json.ts";
 import { helmUpgradeVerb, releaseIn } from "../core/records/helm.ts";
@@ -25,7 +26,8 @@ export function versionMismatch(deps: Pick<Deps, "verbs" | "features">, request:
 /**
  * An older replica would replan another verb's Helm upgrade as a patch, and would make a timed edit without its return.
  * It can neither set nor end a freeze of one workload, and would run SQL in another zone, as another role or without its undo.
- * It does not know recorded roles. So each of these makes a plan's schema one higher.
+ * It does not know recorded roles, and would scale only the first of several workloads.
+ * So each of these makes a plan's schema one higher.
  */
 export function planSchema({ name, schema = 1 }: AnyAction, plan: Pick<Plan, "changes" | "timed" | "returns">): number {
   const isEditViaHelm = name !== helmUpgradeVerb && releaseIn(plan.changes)?.action === "upgrade";
@@ -33,5 +35,6 @@ export function planSchema({ name, schema = 1 }: AnyAction, plan: Pick<Plan, "ch
   const isNewerSql = findSql(plan.changes)?.format !== undefined;
   const isTimed = (plan.timed ?? plan.returns) !== undefined;
   const isRecorded = findRecordedAccess(plan.changes) !== null;
-  return schema + [isEditViaHelm, isOfWorkload, isNewerSql, isTimed, isRecorded].filter(Boolean).length;
+  const isOfSeveral = scalesSeveral({ verb: name, changes: plan.changes });
+  return schema + [isEditViaHelm, isOfWorkload, isNewerSql, isTimed, isRecorded, isOfSeveral].filter(Boolean).length;
 }

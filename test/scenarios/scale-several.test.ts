@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { numberAt } from "../../src/core/json/json.ts";
+import { planSchema } from "../../src/dispatch/known-version.ts";
 import { parseStepCommand } from "../../src/language/parse/step-command.ts";
 import { approve, cardOf, messageText, requestIn, waitForCardText } from "../support/chat.ts";
 import { oneLead, startWithRules } from "../support/own-rules.ts";
@@ -16,6 +17,7 @@ const { testEnv, clock, say } = await startWithRules([
   { name: "freezes", when: { verbs: "freeze" }, allow: true },
   { name: "scratch", when: { verbs: "scale", args: { target: "*/scratch" } }, approvals: oneLead },
   { name: "up", when: { verbs: "scale", args: { target: "*/vital", replicas: "0" } }, deny: "It stays up." },
+  { name: "pair", when: { verbs: "scale", names: "twin", args: { replicas: "1" } }, deny: "It needs two." },
   { name: "small", when: { verbs: "scale", if: "int(args.replicas) > 8" }, deny: "Too many." },
 ]);
 const { cluster } = testEnv;
@@ -62,6 +64,17 @@ test("Guarantee (policy): Several workloads are scaled together only if each cou
   assert.match(await say("scale free vital 2,9"), /Too many/);
   assert.match(await say("scale free vital 0,2"), /r-\w{7}/);
   assert.match(await say("scale scratch other 2 -n data"), /may not use “scale” on \S+other/);
+});
+
+test("a rule on a name and a number holds for a workload that is not the first", async () => {
+  for (const name of ["single", "twin"]) put(name, 3);
+  for (const replicas of ["1", "2,1"]) assert.match(await say(`scale single twin ${replicas}`), /It needs two/);
+  assert.match(await say("scale single twin 1,000"), /must be a whole number/);
+});
+
+test("a replica of an older version, which knows one workload, leaves several to a newer one", () => {
+  const schemaOf = (count: number) => planSchema({ name: "scale" }, { changes: Array(count).fill({ kind: "object" }) });
+  assert.deepEqual([schemaOf(1), schemaOf(2)], [1, 2]);
 });
 
 test("the freeze of one workload stops the whole request", async () => {
