@@ -40,6 +40,7 @@ test("pasted lines on the demo", async (t) => {
       assert.match(answer, /needs no login/);
       assert.doesNotMatch(answer, /fill in/i);
     }
+    assert.match(await player.say("ben: helm registry login $HOST --password $PASSWORD"), /on your own machine/);
   });
 
   await t.test("--help opens no form and offers no change", async () => {

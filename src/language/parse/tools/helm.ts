@@ -143,6 +143,7 @@ export const helm: Tool = {
       typed: "repo|search|show|inspect|pull|registry|plugin|version|env",
       command: "helm list",
       instead: "The bot can't do that. It needs no access to a cluster, so run it on your own machine.",
+      isFinal: true,
     },
   ],
 };
