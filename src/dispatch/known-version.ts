@@ -3,7 +3,7 @@
 import { scalesSeveral } from "../changes/scaled.ts";
 import { pluginOfVerb } from "../core/config/plugins.ts";
 import { at } from "../core/json/json.ts";
-import { helmUpgradeVerb, releaseIn } from "../core/records/helm.ts";
+import { helmUpgradeVerb, isReinstallation, releaseIn } from "../core/records/helm.ts";
 import { type Plan, settingChanges } from "../core/records/plan.ts";
 import { findRecordedAccess } from "../core/records/recorded-access.ts";
 import type { Request } from "../core/records/request.ts";
@@ -27,7 +27,7 @@ export function versionMismatch(deps: Pick<Deps, "verbs" | "features">, request:
  * An older replica would replan another verb's Helm upgrade as a patch, and would make a timed edit without its return.
  * It can neither set nor end a freeze of one workload, and would run SQL in another zone, as another role or without its undo.
  * It does not know recorded roles, and would scale only the first of several workloads.
- * So each of these makes a plan's schema one higher.
+ * It would take the return of an uninstalled revision for done. So each of these makes a plan's schema one higher.
  */
 export function planSchema({ name, schema = 1 }: AnyAction, plan: Pick<Plan, "changes" | "timed" | "returns">): number {
   const isEditViaHelm = name !== helmUpgradeVerb && releaseIn(plan.changes)?.action === "upgrade";
@@ -36,5 +36,8 @@ export function planSchema({ name, schema = 1 }: AnyAction, plan: Pick<Plan, "ch
   const isTimed = (plan.timed ?? plan.returns) !== undefined;
   const isRecorded = findRecordedAccess(plan.changes) !== null;
   const isOfSeveral = scalesSeveral({ verb: name, changes: plan.changes });
-  return schema + [isEditViaHelm, isOfWorkload, isNewerSql, isTimed, isRecorded, isOfSeveral].filter(Boolean).length;
+  const isBroughtBack = isReinstallation(releaseIn(plan.changes));
+
+  const newer = [isEditViaHelm, isOfWorkload, isNewerSql, isTimed, isRecorded, isOfSeveral, isBroughtBack];
+  return schema + newer.filter(Boolean).length;
 }

@@ -33,6 +33,11 @@ import { makeAdmin, makeBotAdmin } from "./ways/stage.ts";
 const approvals = { count: 1, from: ["payments-leads", "platform"] };
 const rules = [
   { name: "releases", when: { verbs: ["helm install", "helm uninstall"], namespaces: ["shop", "default"] }, approvals },
+  {
+    name: "no-return",
+    when: { verbs: "helm install", args: { release: "retired" }, if: 'typed == "helm rollback"' },
+    deny: "It stays away.",
+  },
   { name: "runs", when: { verbs: "run runbook" }, approvals },
   { name: "closed", when: { verbs: "apply", namespaces: "default" }, deny: "Nothing is applied there." },
   { name: "precious", when: { verbs: "delete", labels: { precious: "yes" } }, deny: "It is precious." },
@@ -134,6 +139,24 @@ test("what holds back an installation or an uninstallation", async (t) => {
     await breakGlass(env, ana, { id: idOf(removing), target: "rushed" });
     assert.match(await waitForCardText(env, removing, ended), /is done/);
   });
+
+  await t.test(
+    "Guarantee (policy): A rollback to an uninstalled revision is an installation, for rules and for break-glass",
+    async () => {
+      for (const name of ["retired", "resting"]) {
+        await install(name);
+        await requestAndComplete(env, ana, `helm uninstall ${name} -n shop --keep-history`);
+      }
+      assert.match(await say("helm rollback retired 1"), /counts as “helm install” here. It stays away/);
+
+      const card = await requestChange(env, ana, "helm rollback resting 1 -n shop");
+      assert.match(messageText(card), /Uninstall it, and keep its history/);
+      assert.match(
+        await sendCommand(env, ana, `breakglass ${idOf(card)} because it is urgent`),
+        /can't run helm install unless its “when.verbs” lists it/,
+      );
+    },
+  );
 
   await t.test("a freeze of one workload stops the uninstallation of its release", async () => {
     await install("icy");

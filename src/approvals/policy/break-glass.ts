@@ -62,7 +62,8 @@ export function checkBreakGlassPlan(rule: BreakGlass, plan: Plan, question: Ques
   const { title = plan.title, questions = [] } = plan.undoIfWorse ?? {};
   const timed = (plan.timed?.questions ?? []).filter(({ verb, typed, sideEffect }) => verb === typed && !sideEffect);
   const eachAlone = question.args.others === undefined ? [] : (question.steps ?? []);
-  return [...questions, ...timed, ...eachAlone].reduce(
+  const installations = (question.steps ?? []).filter(({ verb }) => addsOrRemovesRelease(verb));
+  return [...questions, ...timed, ...eachAlone, ...installations].reduce(
     (found, part) => found ?? checkBreakGlassScope(rule, { ...question, ...part }, title),
     planRefusal,
   );

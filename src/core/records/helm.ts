@@ -20,6 +20,11 @@ export function releaseIn(changes: readonly { readonly kind: string }[]): Releas
   return changes.find((change): change is ReleaseChange => change.kind === "release");
 }
 
+/** A rollback to the newest revision, which is possible only once that is uninstalled. It installs that revision again. */
+export function isReinstallation(release: ReleaseChange | undefined): boolean {
+  return release?.action === "rollback" && release.base === release.from.revision;
+}
+
 /** Returns the revision that records the run. A test and an uninstallation create no new revision. */
 export function revisionAfter({ action, from }: ReleaseChange): number {
   return action === "test" || action === "uninstall" ? from.revision : from.revision + 1;

@@ -2,8 +2,13 @@
 
 import { draft } from "../../../changes/drafts/change.ts";
 import type { ReleaseContent } from "../../../core/ports/helm.ts";
-import type { ReleaseChange } from "../../../core/records/helm.ts";
-import type { Draft, Undo } from "../../../core/records/plan.ts";
+import {
+  helmInstallVerb,
+  helmUninstallVerb,
+  isReinstallation,
+  type ReleaseChange,
+} from "../../../core/records/helm.ts";
+import type { Draft, Invocation, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { formatDoubt } from "../../../kubernetes/reversal.ts";
@@ -62,12 +67,24 @@ export async function planRelease(
   return draft({
     ...parts,
     title,
-    undo: buildUndo(change),
-    alsoDecidedAs:
-      action === "rollback"
-        ? { verb: "rollback", args: {} }
-        : { verb: "apply", args: { cluster: change.cluster, namespace: change.namespace } },
+    undo: found.newest.status === "uninstalled" ? uninstallAgain(change) : buildUndo(change),
+    alsoDecidedAs: otherCommands(change, next),
   });
+}
+
+function otherCommands(change: ReleaseChange, { version }: ReleaseContent): Invocation | readonly Invocation[] {
+  const { action, name, cluster, namespace } = change;
+  if (action !== "rollback") return { verb: "apply", args: { cluster, namespace } };
+
+  const rollback = { verb: "rollback", args: {} };
+  if (!isReinstallation(change)) return rollback;
+  return [rollback, { verb: helmInstallVerb, args: { release: name, cluster, namespace, version } }];
+}
+
+/** Another rollback would leave the release installed. */
+function uninstallAgain({ name, cluster, namespace }: ReleaseChange): Undo {
+  const args = { release: name, cluster, namespace, keepHistory: "" };
+  return { kind: "command", invocation: { verb: helmUninstallVerb, args }, says: "Uninstall it, and keep its history" };
 }
 
 function buildUndo({ action, name, namespace, cluster, from, objects }: ReleaseChange): Undo {
