@@ -14,7 +14,7 @@ import { JumpClock } from "../../support/jump-clock.ts";
 import { storeOpenShell, withRecordedRoles } from "../../support/recorded-roles.ts";
 import { markRestored } from "../../support/restore.ts";
 import { noRateLimit } from "../../support/runbooks.ts";
-import { ana, ben, dev, eve, withStore, writesOf } from "../../support/test-env.ts";
+import { ana, ben, dev, eve, finn, withStore, writesOf } from "../../support/test-env.ts";
 
 const rules = [
   { name: "closed", when: { verbs: "grant", namespaces: "monitoring" }, deny: "Closed namespace." },
@@ -134,6 +134,12 @@ test("a recorded role", async (t) => {
     assert.ok(
       message.includes("countersign ops kubectl exec -it cart-0 -c app -n shop --cluster production -- bash -l"),
     );
+  });
+
+  await t.test("is an item of an access review", async () => {
+    await complete("access review start security -n shop for 2h --unanswered keep");
+    await waitForDirectMessage({ testEnv, clock }, finn, /for you to answer/);
+    assert.match(await say("access review", finn), /ana has console in shop on production/);
   });
 
   await t.test("is listed, and not given twice", async () => {
