@@ -13,8 +13,13 @@ import type { Deps } from "../../dispatch/deps.ts";
 /** Returns the person with their agent if the token has one of these scopes. Each call counts against the limits. */
 export type Admit = (call: AgentCall, ...scopes: readonly AgentScope[]) => Promise<Person | Refusal>;
 
+/** One for each bot, so that a client has the same budget at `/mcp` and for shells. */
+const rateChecks = new WeakMap<Deps, ReturnType<typeof createRateCheck>>();
+
 export function makeAdmit(deps: Deps, accountOf: FindAccount): Admit {
-  const checkRate = createRateCheck();
+  const checkRate = rateChecks.get(deps) ?? createRateCheck();
+  rateChecks.set(deps, checkRate);
+
   return async (call, ...scopes) => {
     const { bearer } = call;
     const { agents } = deps.inForce();

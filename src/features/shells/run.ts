@@ -48,7 +48,7 @@ async function serve(session: Session): Promise<Outcome> {
   const words = await connection.words;
   if (words === null) return null;
 
-  const holder = await service.admit({ bearer, ownName: null }, "propose");
+  const holder = await service.admit({ bearer, ownName: null, isTerminal: true }, "propose");
   if (isRefusal(holder)) return holder;
   session.holder = holder;
 
