@@ -28,6 +28,22 @@ test("without a role in Kubernetes there is no reaper and no namespace for grant
   );
 });
 
+test("a recorded role needs no reaper, and adds nothing to that of other roles", async (t) => {
+  const recorded = "{ name: console, title: Console, recorded: true }";
+  const render = async (roles: string) => {
+    const config = installationConfig(undefined, { roles });
+    const objects = await printed(t, config, "--constrained", "--bot", `${release.namespace}/countersign`);
+    return chart.objects({ secrets, config, rbac: { objects } });
+  };
+
+  const alone = await render(recorded);
+  assert.deepEqual(ofReaper(alone), []);
+  named(alone, "ClusterRoleBinding", "countersign:approved:recorded:console");
+
+  const wide = "{ name: nodes, title: Nodes, clusterRole: view, scope: cluster }";
+  assert.deepEqual(ofReaper(await render(`${wide}, ${recorded}`)), ofReaper(await render(wide)));
+});
+
 test("the reaper stays while the RBAC still lets the bot grant", async (t) => {
   const objects = await printed(
     t,
