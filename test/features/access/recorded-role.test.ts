@@ -137,7 +137,7 @@ test("a recorded role", async (t) => {
   });
 
   await t.test("is an item of an access review", async () => {
-    await complete("access review start security -n shop for 2h --unanswered keep");
+    await complete("access review start platform -n shop for 2h --unanswered keep");
     await waitForDirectMessage({ testEnv, clock }, finn, /for you to answer/);
     assert.match(await say("access review", finn), /ana has console in shop on production/);
   });

@@ -146,7 +146,7 @@ export const kubectl: Tool = {
     {
       typed: "exec|attach|debug|cp|port-forward|run",
       command: "help grant",
-      instead: "The bot opens no shell or port, and copies no file.",
+      instead: "Chat opens no shell or port, and copies no file.",
       advice: ownKubectlAdvice,
     },
     {
