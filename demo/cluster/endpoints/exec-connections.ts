@@ -8,7 +8,7 @@ const CHANNELS = ["stdin", "stdout", "stderr", "error"] as const;
 export type Channel = (typeof CHANNELS)[number];
 
 /** What the client of a terminal sends, as it comes. */
-export interface TerminalInput {
+interface TerminalInput {
   onKeys(bytes: Buffer): void;
   onResize(size: { readonly Width: number; readonly Height: number }): void;
 }
