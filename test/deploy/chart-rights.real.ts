@@ -30,8 +30,11 @@ test("without a role in Kubernetes there is no reaper and no namespace for grant
 
 test("a recorded role needs no reaper, and adds nothing to that of other roles", async (t) => {
   const recorded = "{ name: console, title: Console, recorded: true }";
+  const provider = { title: "Acme", issuer: "https://idp.example.com", clientId: "bot", claims: ["email"] };
+  const identity = { baseUrl: "https://ops.example.com", provider, slack: { clientId: "1.2" } };
+  const signIn = `identity: ${JSON.stringify(identity)}\nagents: { approvers: leads }\n`;
   const render = async (roles: string) => {
-    const config = installationConfig(undefined, { roles });
+    const config = `${installationConfig(undefined, { roles })}${signIn}`;
     const objects = await printed(t, config, "--constrained", "--bot", `${release.namespace}/countersign`);
     return chart.objects({ secrets, config, rbac: { objects } });
   };
