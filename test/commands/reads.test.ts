@@ -348,7 +348,7 @@ test("help begins with what everybody needs, and has the rest one tap away, but 
   const all = (await Promise.all(verbGroups.map(({ title }) => openHelp(title)))).join("\n");
   assert.match(all, /^\/ops temporary /m);
   assert.match(all, /^\/ops kubeconfig /m);
-  assert.doesNotMatch(all, /^\/ops (temp|fetch|done|login) /m);
+  assert.doesNotMatch(all, /^\/ops (temp|fetch|done|login|recordings?) /m);
   assert.equal(await openHelp("fetch"), await openHelp("kubeconfig"));
   assert.match(await openHelp("Set Image"), /set image checkout checkout=/);
   assert.match(await openHelp("delete"), /^no-such-verb: There is no command “delete” that you may use here/);

@@ -55,7 +55,7 @@ export const help = defineRead({
 });
 
 const listHint = "List of commands: `/ops help`";
-const signInVerbs: readonly string[] = ["login", "logout", "unlink"];
+const signInVerbs: readonly string[] = ["login", "login shell", "logout", "unlink", "recording", "recordings"];
 
 const hasName = ({ name, word, system, asks = [] }: VerbEntry, query: string): boolean =>
   [name, word, name.replace("/", " "), `${system} ${name}`, ...asks.flatMap((it) => [it, `${it} ${name}`])].includes(
