@@ -14,6 +14,7 @@ const rules = [
   { name: "all", when: { verbs: "*", groups: "engineers" }, allow: true },
   { name: "systems", when: { verbs: "*", system: "*", groups: "engineers" }, allow: true },
   { name: "drills", when: { verbs: "drill start", groups: "engineers" }, allow: true },
+  { name: "releases", when: { verbs: ["helm install", "helm uninstall"], groups: "engineers" }, allow: true },
   { name: "recordings", when: { verbs: "recording", groups: "engineers" }, allow: true },
   { name: "commands", when: { verbs: "exec", risks: "free-command", groups: "engineers" }, allow: true },
   { name: "sql", when: { sql: "read", groups: "engineers" }, allow: true },
