@@ -199,6 +199,8 @@ test("Guarantee (agents): A line of kubectl from a terminal goes to the namespac
 
 test("a line that asks for a terminal goes to the shell, which is no request", async () => {
   assert.equal((await ops("kubectl exec -it one -n shop --json -- sh")).code, 2);
+  const unreadable = await ops("kubectl exec -it one -- sh", { env: { KUBECONFIG: testEnv.directory } });
+  assert.deepEqual([unreadable.code, /can't be read/.test(unreadable.err)], [125, true]);
   const { refusal, message } = JSON.parse((await ops("kubectl exec deploy/one -n shop --json -- df -h --json")).out);
   assert.deepEqual([refusal, /exec/.test(message)], ["denied-by-policy", true]);
 });

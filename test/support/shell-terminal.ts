@@ -6,6 +6,7 @@ import { mock } from "node:test";
 import { loadCredentials } from "../../src/cli/agent/credentials.ts";
 import { runShell } from "../../src/cli/shell/run.ts";
 import type { Store } from "../../src/core/ports/store.ts";
+import type { LocalContext } from "../../src/core/ports/terminal.ts";
 import type { Shell } from "../../src/core/records/shell.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { shellsFeature } from "../../src/features/shells/index.ts";
@@ -24,7 +25,16 @@ export async function until(isTrue: () => boolean | Promise<boolean>): Promise<v
   while (!(await isTrue())) await pause();
 }
 
-export function startShellTerminal(words: readonly string[], env: NodeJS.ProcessEnv, { isTTY = true } = {}) {
+interface Settings {
+  readonly isTTY?: boolean;
+  readonly context?: LocalContext | null;
+}
+
+export function startShellTerminal(
+  words: readonly string[],
+  env: NodeJS.ProcessEnv,
+  { isTTY = true, context = null }: Settings = {},
+) {
   const shown: Buffer[] = [];
   const notices: string[] = [];
   const input = Object.assign(new PassThrough(), {
@@ -50,7 +60,7 @@ export function startShellTerminal(words: readonly string[], env: NodeJS.Process
   const signals = new EventEmitter();
 
   let isOver = false;
-  const command = { words, env, credentials: loadCredentials(undefined, env) };
+  const command = { words, context, env, credentials: loadCredentials(undefined, env) };
   const exitCode = runShell(command, { input, output, errors, signals }).finally(() => {
     isOver = true;
   });

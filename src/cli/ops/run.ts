@@ -5,7 +5,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { loadCredentials } from "../agent/credentials.ts";
 import { isUsageError, UsageError } from "../args.ts";
-import { isShellLine, openShell } from "../shell/index.ts";
+import { isShellLine } from "../shell/index.ts";
 import { connect } from "./bot.ts";
 import { follow } from "./follow.ts";
 import { readOptions, wantsJson } from "./options.ts";
@@ -14,7 +14,7 @@ import { type Prepared, prepareLine } from "./prepare.ts";
 import { openScreen } from "./screen.ts";
 import { send } from "./send.ts";
 import { firstCall, refusedOutcome, type Session } from "./session.ts";
-import { prepareShell } from "./shell-line.ts";
+import { runShellLine } from "./shell-line.ts";
 import type { Terminal } from "./terminal.ts";
 
 export async function runOps(argv: readonly string[], terminal: Terminal): Promise<number> {
@@ -29,10 +29,9 @@ export async function runOps(argv: readonly string[], terminal: Terminal): Promi
       options,
       call: connect({ credentials, wait: terminal.wait, say: screen.note }),
     };
-    const words = isShellLine(options.words) ? await prepareShell(session) : null;
-    if (Array.isArray(words)) return await openShell({ words, credentials, env: terminal.env });
+    if (isShellLine(options.words)) return await runShellLine(session, credentials);
 
-    outcome = isRefusal(words) ? refusedOutcome(words) : await runLine(session);
+    outcome = await runLine(session);
   } catch (error) {
     const message = errorMessage(error);
     if (isUsageError(error)) outcome = { kind: "usage", message, hint: "For help: countersign ops --help" };

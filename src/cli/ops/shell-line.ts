@@ -1,29 +1,23 @@
-// Completes a line that asks for a shell in a pod.
+// Runs a line that asks for a shell in a pod. The bot applies the current context to it, as to any other line.
 
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Credentials } from "../agent/credentials.ts";
 import { UsageError } from "../args.ts";
+import { shellExitCodes } from "../shell/exit-codes.ts";
+import { openShell } from "../shell/index.ts";
 import { readContext } from "./kubeconfig.ts";
-import { splitAtDashes } from "./options.ts";
-import type { Session } from "./session.ts";
-import { flagsNamed, splitLine } from "./tool-line.ts";
+import { refusedOutcome, type Session } from "./session.ts";
+import { splitLine } from "./tool-line.ts";
 
-/** Returns its words, with the namespace that kubectl would have used. Throws `UsageError`. */
-export async function prepareShell({ options, terminal, screen }: Session): Promise<string[] | Refusal> {
+/** Returns the exit code. Throws `UsageError`. */
+export async function runShellLine({ options, terminal, screen }: Session, credentials: Credentials): Promise<number> {
   if (options.isJson || !options.waits) throw new UsageError("A shell takes neither --json nor --no-wait.");
   if (options.reason !== null) screen.note("The reason is left out: a shell has that of its grant.");
 
-  const line = splitLine(options.words);
-  const context = await readContext(line, terminal.env);
-  if (isRefusal(context)) return context;
+  const { words } = options;
+  const context = await readContext(splitLine(words), terminal.env);
+  if (!isRefusal(context)) return openShell({ words, context, credentials, env: terminal.env });
 
-  if (context !== null && flagsNamed(line, "context", "cluster").length === 0)
-    screen.note(
-      `Your current context, “${context.name}”, does not choose a shell's cluster. To name it, add --context.`,
-    );
-  const namespace = flagsNamed(line, "n", "namespace").length === 0 ? context?.namespace : null;
-  if (!namespace) return [...options.words];
-
-  screen.note(`From your kubeconfig: --namespace ${namespace}`);
-  const [own, tail] = splitAtDashes(options.words);
-  return [...own, "-n", namespace, ...tail];
+  screen.finish(refusedOutcome(context));
+  return shellExitCodes.notOpened;
 }

@@ -1,11 +1,13 @@
 // `countersign ops kubectl exec -it …`: a recorded shell through the bot. This file is cheap to import.
 
+import type { LocalContext } from "../../core/ports/terminal.ts";
 import { splitShellWords } from "../../core/shells/line.ts";
 import type { Credentials } from "../agent/credentials.ts";
 
 export interface ShellCommand {
   /** The line as the person's shell has split it, from `kubectl` or `exec` on. */
   readonly words: readonly string[];
+  readonly context: LocalContext | null;
   readonly credentials: Credentials;
   readonly env: NodeJS.ProcessEnv;
 }

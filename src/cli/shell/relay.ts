@@ -7,6 +7,7 @@ import {
   pingEverySeconds,
   readBotMessage,
   type TerminalMessage,
+  type TypedLine,
 } from "../../core/shells/protocol.ts";
 import type { Connection } from "./connect.ts";
 import { readSize, say, type Terminal } from "./terminal.ts";
@@ -17,8 +18,7 @@ export interface RelayEnd {
   readonly wasOpen: boolean;
 }
 
-export interface RelayOptions {
-  readonly words: readonly string[];
+export interface RelayOptions extends TypedLine {
   readonly signal: AbortSignal;
   /** Gets the bot's sentences until the shell is open. */
   readonly onWaiting: (text: string) => void;
@@ -59,7 +59,7 @@ export async function relay(connection: Connection, terminal: Terminal, options:
 
   try {
     if (options.signal.aborted) return { last: null, wasOpen: false };
-    send({ type: "open", words: options.words, size: readSize(terminal) });
+    send({ type: "open", words: options.words, context: options.context, size: readSize(terminal) });
     webSocket.resume();
     return { last: await ended, wasOpen: stopInput !== null };
   } finally {

@@ -4,12 +4,10 @@ import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ActionableError } from "../agent/bot-client.ts";
 import { connect, Unreachable } from "./connect.ts";
+import { shellExitCodes } from "./exit-codes.ts";
 import type { ShellCommand } from "./index.ts";
 import { type RelayEnd, relay } from "./relay.ts";
 import { resetScreen, say, type Terminal } from "./terminal.ts";
-
-/** A shell that exits gives its own code. These two are rare among those, and `docker exec` and `ssh` use them alike. */
-const shellExitCodes = { notOpened: 125, cut: 255 } as const;
 
 const stopSignals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 const retryMs = 2_000;
@@ -47,7 +45,7 @@ export async function runShell(command: ShellCommand, terminal: Terminal): Promi
 
 /** A shell that was open is never opened again. */
 async function relayUntilEnd(command: ShellCommand, terminal: Terminal, signal: AbortSignal): Promise<RelayEnd> {
-  const { words, credentials, env } = command;
+  const { words, context, credentials, env } = command;
   let retriesLeft = 0;
   const onWaiting = (text: string): void => {
     retriesLeft = maxRetries;
@@ -61,7 +59,7 @@ async function relayUntilEnd(command: ShellCommand, terminal: Terminal, signal: 
     });
 
     if (connection !== null) {
-      const end = await relay(connection, terminal, { words, signal, onWaiting });
+      const end = await relay(connection, terminal, { words, context, signal, onWaiting });
       const mayRetry = !end.wasOpen && (end.last === null || end.last.type === "retry");
       if (!mayRetry || retriesLeft <= 0 || signal.aborted) return end;
       say(terminal, `${describe(end)} Connecting again…`);

@@ -5,6 +5,7 @@ import { mcpPath } from "../config/agent-oauth.ts";
 import { at, type Json, listAt, textAt } from "../json/json.ts";
 import { jsonLimits, tryJson } from "../json/read-json.ts";
 import type { TerminalSize } from "../ports/pod-terminal.ts";
+import type { LocalContext } from "../ports/terminal.ts";
 
 /** Below the path for agents, so that an ingress that passes that one passes this one too. */
 export const shellPath = `${mcpPath}/shell`;
@@ -15,9 +16,14 @@ export const maxMessageBytes = 64 * 1_024;
 /** Each side pings this often, so the other can tell a quiet shell from a lost connection. */
 export const pingEverySeconds = 2;
 
+export interface TypedLine {
+  readonly words: readonly string[];
+  readonly context: LocalContext | null;
+}
+
 export type TerminalMessage =
   /** The first message, and only that. */
-  | { readonly type: "open"; readonly words: readonly string[]; readonly size: TerminalSize }
+  | ({ readonly type: "open"; readonly size: TerminalSize } & TypedLine)
   | { readonly type: "resize"; readonly size: TerminalSize };
 
 export type BotMessage =
@@ -42,7 +48,11 @@ export function readTerminalMessage(text: string): TerminalMessage | null {
   if (type === "resize") return { type, size };
 
   const words = listAt(message, "words");
-  return type === "open" && words.every((word) => typeof word === "string") ? { type, words, size } : null;
+  if (type !== "open" || !words.every((word) => typeof word === "string")) return null;
+
+  const name = textAt(message, "context", "name");
+  const context = name === "" ? null : { name, namespace: textAt(message, "context", "namespace") || null };
+  return { type, words, context, size };
 }
 
 export function readBotMessage(text: string): BotMessage | null {

@@ -10,6 +10,7 @@ import {
   maxMessageBytes,
   pingEverySeconds,
   readTerminalMessage,
+  type TypedLine,
 } from "../../core/shells/protocol.ts";
 
 const maxBufferedBytes = 128 * 1_024;
@@ -18,7 +19,7 @@ const maxSecondsToFirstMessage = 10;
 
 export class Connection {
   /** The terminal's line, or null if it has gone before it sent one. */
-  readonly words: Promise<readonly string[] | null>;
+  readonly line: Promise<TypedLine | null>;
   readonly closed: Promise<void>;
   size: TerminalSize = { columns: 80, rows: 24 };
   /** Input is dropped until this is set. */
@@ -27,7 +28,7 @@ export class Connection {
 
   readonly #webSocket: WebSocket;
   readonly #socket: Socket;
-  readonly #line = Promise.withResolvers<readonly string[] | null>();
+  readonly #line = Promise.withResolvers<TypedLine | null>();
   #hasLine = false;
   #drain: PromiseWithResolvers<void> | null = null;
   #seconds = 0;
@@ -37,7 +38,7 @@ export class Connection {
     this.#webSocket = webSocket;
     this.#socket = socket;
     this.closed = new Promise((resolve) => webSocket.once("close", () => resolve()));
-    this.words = Promise.race([this.#line.promise, this.closed.then(() => null)]);
+    this.line = Promise.race([this.#line.promise, this.closed.then(() => null)]);
 
     webSocket.on("error", () => webSocket.terminate());
     webSocket.on("message", (data: Buffer, isBinary) =>
@@ -98,7 +99,7 @@ export class Connection {
 
     this.size = message.size;
     this.#hasLine = true;
-    if (message.type === "open") this.#line.resolve(message.words);
+    if (message.type === "open") this.#line.resolve(message);
     else this.onResize?.();
   }
 

@@ -2,9 +2,11 @@
 
 import { isRefusal, type Refusal, refuse, withHint } from "../../core/refusal.ts";
 import { splitShellWords } from "../../core/shells/line.ts";
+import type { TypedLine } from "../../core/shells/protocol.ts";
 import { checkNothingHidden } from "../../core/verbs/command-checks.ts";
 import { checkCommandWords } from "../../core/verbs/verbatim.ts";
 import { readStreamWords, type StreamLine } from "../access/model/stream-line.ts";
+import { choosePlace } from "../agents/terminal/place.ts";
 
 export interface ShellLine {
   readonly target: string;
@@ -17,6 +19,20 @@ export interface ShellLine {
 const usage =
   "Write it as: countersign ops kubectl exec -it POD [-n NAMESPACE] [-c CONTAINER] [--context CLUSTER] -- sh";
 const containerFlags = ["-c", "--container"];
+
+/** A shell goes where a change from the same terminal would go. */
+export function placeShellLine(
+  { words, context }: TypedLine,
+  clusters: readonly string[],
+): { readonly line: ShellLine; readonly notes: readonly string[] } | Refusal {
+  const line = readShellLine(words);
+  if (isRefusal(line)) return line;
+
+  const { target, cluster, namespace } = line;
+  const typed = { target, cluster: cluster ?? undefined, hasNamespace: namespace !== null, takesTarget: true };
+  const chosen = choosePlace(typed, context, { clusters, isChange: true });
+  return isRefusal(chosen) ? chosen : { line: { ...line, ...chosen.place }, notes: chosen.notes };
+}
 
 export function readShellLine(words: readonly string[]): ShellLine | Refusal {
   const { beforeDashes = [], command = null } = splitShellWords(words) ?? {};

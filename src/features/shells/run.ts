@@ -2,6 +2,7 @@
 
 import type { Person } from "../../core/person.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { TypedLine } from "../../core/shells/protocol.ts";
 import { appendAudit } from "../../dispatch/api/audit.ts";
 import { guard } from "../../dispatch/api/commands.ts";
 import { currentHaltText } from "../../dispatch/api/policy.ts";
@@ -9,7 +10,7 @@ import { checkInMemory } from "./checks.ts";
 import { endings, refusedEnding } from "./endings.ts";
 import { refusedEvent } from "./events.ts";
 import { removeIfUnopened } from "./leases.ts";
-import { readShellLine } from "./line.ts";
+import { placeShellLine } from "./line.ts";
 import { storeAsOpen } from "./open.ts";
 import { anyAgent } from "./poll.ts";
 import { checkRecordingRoom, startRecording } from "./recording/index.ts";
@@ -45,8 +46,8 @@ async function endWith(session: Session, work: () => Promise<Outcome>): Promise<
 
 async function serve(session: Session): Promise<Outcome> {
   const { deps, service, connection, bearer } = session;
-  const words = await connection.words;
-  if (words === null) return null;
+  const typed = await connection.line;
+  if (typed === null) return null;
 
   const holder = await service.admit({ bearer, ownName: null, isTerminal: true }, "propose");
   if (isRefusal(holder)) return holder;
@@ -55,7 +56,7 @@ async function serve(session: Session): Promise<Outcome> {
   const halt = await currentHaltText(deps, anyAgent);
   if (halt !== null) return { cause: "halted", why: halt };
 
-  const outcome = checkInMemory(session) ?? (await serveLine(session, holder, words));
+  const outcome = checkInMemory(session) ?? (await serveLine(session, holder, typed));
   if (!isRefusal(outcome)) return outcome;
 
   await deps.store.transact((tx) => appendAudit(tx, refusedEvent(holder, outcome), deps.channels.audit));
@@ -63,9 +64,13 @@ async function serve(session: Session): Promise<Outcome> {
   return outcome;
 }
 
-async function serveLine(session: Session, admitted: Person, words: readonly string[]): Promise<Outcome> {
-  const line = readShellLine(words);
-  if (isRefusal(line)) return line;
+async function serveLine(session: Session, admitted: Person, typed: TypedLine): Promise<Outcome> {
+  const clusters = session.deps.clusters.all().map(({ name }) => name);
+  const placed = placeShellLine(typed, clusters);
+  if (isRefusal(placed)) return placed;
+
+  const { line, notes } = placed;
+  session.notes.push(...notes);
 
   const granted = (await checkRecordingRoom(session.deps)) ?? (await waitForGrant(session, admitted, line));
   if (granted === null || isRefusal(granted)) return granted;

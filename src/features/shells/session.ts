@@ -5,6 +5,7 @@ import type { Bearer } from "../../core/ports/agents.ts";
 import type { FindAccount } from "../../core/ports/resource-server.ts";
 import type { Grant } from "../../core/records/access.ts";
 import type { Shell, ShellEndCause } from "../../core/records/shell.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import type { LastMessage } from "../../core/shells/protocol.ts";
 import { visibleLines } from "../../core/text/visible.ts";
 import { commandsAs } from "../../core/verbs/command-text.ts";
@@ -52,6 +53,8 @@ export class Session {
   stored: StoredShell | null = null;
   /** The holder has been told that the shell is open. */
   isOpen = false;
+  /** They go before the next message. Alone, they would tell a terminal that it waits, and so may connect again. */
+  readonly notes: string[] = [];
   readonly confirmation = Promise.withResolvers<void>();
 
   readonly #ending = Promise.withResolvers<Ending>();
@@ -86,12 +89,13 @@ export class Session {
   #lastMessage({ cause, why, exitCode, mayRetry }: Ending): LastMessage {
     if (exitCode !== undefined) return { type: "exited", exitCode };
 
-    const text = this.#forTerminal(why);
+    const text = this.#forTerminal(redact(why));
     if (this.isOpen && cause !== "not-started") return { type: "cut", text: `The shell was cut. ${text}` };
     return { type: mayRetry ? "retry" : "refused", text };
   }
 
   #forTerminal(text: string): string {
-    return visibleLines(commandsAs(text, `${this.deps.config.command} `)).slice(0, maxTextLength);
+    const lines = [...this.notes.splice(0).map((note) => redact(note)), text].join("\n");
+    return visibleLines(commandsAs(lines, `${this.deps.config.command} `)).slice(0, maxTextLength);
   }
 }

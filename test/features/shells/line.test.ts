@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isShellLine } from "../../../src/cli/shell/index.ts";
 import { parseTypedCode } from "../../../src/core/ids.ts";
-import { readShellLine } from "../../../src/features/shells/line.ts";
+import { placeShellLine, readShellLine } from "../../../src/features/shells/line.ts";
 
 const read = (line) => readShellLine(line.split(" "));
 
@@ -28,6 +28,20 @@ test("every spelling of kubectl's flags gives the same shell", () => {
     assert.ok(isShellLine(`${head} -- sh`.split(" ")), head);
     assert.deepEqual(read(`${head} -- sh -c -t`), expected, head);
   }
+});
+
+test("Guarantee (agents): a shell goes where the current context points, unless its line names a place", () => {
+  const place = (head, name) => {
+    const typed = { words: `kubectl exec ${head} -- sh`.split(" "), context: { name, namespace: "web" } };
+    const { line, message } = placeShellLine(typed, ["production", "staging"]);
+    return message ?? `${line.cluster} ${line.namespace}`;
+  };
+
+  assert.equal(place("-it cart", "staging"), "staging web");
+  assert.equal(place("-itn shop cart", "staging"), "staging shop");
+  assert.equal(place("-it cart --cluster production", "kind-dev"), "production web");
+  assert.equal(place("-it production:shop/cart", "staging"), "null null");
+  assert.match(place("-it cart", "kind-dev"), /“kind-dev”, is not the name of one of the bot's clusters/);
 });
 
 test("a line without both input and a terminal is no shell", () => {

@@ -74,6 +74,21 @@ test("a shell", async (t) => {
     assert.deepEqual([request, actor.userId, details.shell, details.command], [grant, ana, shell.id, "sh"]);
   });
 
+  await t.test("says what it takes from the current context, and repeats no credential of it", async () => {
+    const login = { COUNTERSIGN_URL: testEnv.baseUrl, COUNTERSIGN_TOKEN: testEnv.tokenFor(ana) };
+    const inContext = (context) => startShellTerminal("kubectl exec -it cart-0 -- sh".split(" "), login, { context });
+
+    const here = inContext({ name: "production", namespace: "shop" });
+    await here.says(/^From your kubeconfig: --cluster production --namespace shop\nA recorded shell in pod shop/);
+    await leave(here);
+
+    const token = `ghp_${"a1B2".repeat(9)}`;
+    const elsewhere = inContext({ name: token, namespace: token });
+    assert.equal(await elsewhere.exitCode, 125);
+    assert.match(elsewhere.said(), /^The bot has no cluster named .*no permission/s);
+    assert.doesNotMatch(elsewhere.said(), /a1B2a1B2/);
+  });
+
   await t.test("holds the pod back while the screen takes nothing, and loses no byte", async () => {
     const shell = await open();
     const bytes = Buffer.from(randomBytes(15_000_000).toString("hex"));

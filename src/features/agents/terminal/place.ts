@@ -2,7 +2,7 @@
 // The bot's own defaults are different: its default cluster, and the only object of that name in any namespace.
 
 import type { LocalContext } from "../../../core/ports/terminal.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Parsed } from "../../../dispatch/api/arguments.ts";
 
 export interface Placed {
@@ -18,16 +18,35 @@ interface Facts {
   readonly isChange: boolean;
 }
 
-export function placeLine(
-  parsed: Parsed,
+/** What the line says itself. */
+interface Typed {
+  readonly target: string | undefined;
+  readonly cluster: string | undefined;
+  readonly hasNamespace: boolean;
+  readonly takesTarget: boolean;
+}
+
+export function placeLine(parsed: Parsed, context: LocalContext | null, facts: Facts): Placed | Refusal {
+  const typed = {
+    target: parsed.typed.target,
+    cluster: parsed.cluster ?? parsed.typed.cluster,
+    hasNamespace: (parsed.namespace ?? parsed.typed.namespace ?? parsed.typed.allNamespaces) !== undefined,
+    takesTarget: "target" in parsed.action.params,
+  };
+  const chosen = choosePlace(typed, context, facts);
+  return isRefusal(chosen) ? chosen : { withPlace: (other) => withPlace(other, chosen.place), notes: chosen.notes };
+}
+
+/** Returns what the context adds to the line. */
+export function choosePlace(
+  typed: Typed,
   context: LocalContext | null,
   { clusters, isChange }: Facts,
-): Placed | Refusal {
-  const isFullName = parsed.typed.target?.includes(":") === true;
-  if (context === null || isFullName) return { withPlace: (same) => same, notes: [] };
+): { readonly place: Place; readonly notes: readonly string[] } | Refusal {
+  const isFullName = typed.target?.includes(":") === true;
+  if (context === null || isFullName) return { place: {}, notes: [] };
 
-  const named = parsed.cluster ?? parsed.typed.cluster;
-  const isUnknown = named === undefined && !clusters.includes(context.name);
+  const isUnknown = typed.cluster === undefined && !clusters.includes(context.name);
   if (isUnknown && isChange && clusters.length > 1)
     return refuse(
       "ambiguous-target",
@@ -41,16 +60,15 @@ export function placeLine(
     notes.push(
       `The bot has no cluster named “${context.name}”, like your current context. It has ${clusters.join(", ")}.`,
     );
-  else if (named === undefined) place.cluster = context.name;
+  else if (typed.cluster === undefined) place.cluster = context.name;
 
-  const lacksNamespace = (parsed.namespace ?? parsed.typed.namespace ?? parsed.typed.allNamespaces) === undefined;
-  if (lacksNamespace && context.namespace !== null) place.namespace = context.namespace;
-  else if (lacksNamespace && isChange && "target" in parsed.action.params)
+  if (!typed.hasNamespace && context.namespace !== null) place.namespace = context.namespace;
+  else if (!typed.hasNamespace && isChange && typed.takesTarget)
     notes.push("Neither the line nor its context has a namespace, so the bot looks for the name in all of them.");
 
   const flags = Object.entries(place).map(([flag, name]) => `--${flag} ${name}`);
   if (flags.length > 0) notes.push(`From your kubeconfig: ${flags.join(" ")}`);
-  return { withPlace: (other) => withPlace(other, place), notes };
+  return { place, notes };
 }
 
 /** A verb takes them as its own parameters, or else as the place of its target. */
