@@ -82,7 +82,8 @@ function report(terminal: Terminal, end: RelayEnd, stop: AbortSignal): number {
   }
 
   say(terminal, describe(end));
-  return wasOpen && last?.type !== "refused" ? shellExitCodes.cut : shellExitCodes.notOpened;
+  const isCut = last === null ? wasOpen : last.type === "cut";
+  return isCut ? shellExitCodes.cut : shellExitCodes.notOpened;
 }
 
 function describe({ last }: RelayEnd): string {

@@ -34,7 +34,7 @@ export type BotMessage =
 
 export type LastMessage =
   | { readonly type: "exited"; readonly exitCode: number }
-  /** `refused`: no shell was opened. `cut`: it was, and did not exit by itself. `retry`: the terminal may connect again. */
+  /** `refused`: no shell was opened. `cut`: its command was sent, and no exit was seen. `retry`: the terminal may connect again. */
   | { readonly type: "refused" | "cut" | "retry"; readonly text: string };
 
 export function readTerminalMessage(text: string): TerminalMessage | null {

@@ -51,6 +51,8 @@ export class Session {
   readonly bearer: Bearer;
   holder: Person | null = null;
   stored: StoredShell | null = null;
+  /** The call that starts the command may have left for the cluster. */
+  isSent = false;
   /** The holder has been told that the shell is open. */
   isOpen = false;
   /** They go before the next message. Alone, they would tell a terminal that it waits, and so may connect again. */
@@ -90,7 +92,10 @@ export class Session {
     if (exitCode !== undefined) return { type: "exited", exitCode };
 
     const text = this.#forTerminal(redact(why));
-    if (this.isOpen && cause !== "not-started") return { type: "cut", text: `The shell was cut. ${text}` };
+    if (this.isSent && cause !== "not-started") {
+      const cut = this.isOpen ? "The shell was cut." : "The shell was cut as it began, so its command may have run.";
+      return { type: "cut", text: `${cut} ${text}` };
+    }
     return { type: mayRetry ? "retry" : "refused", text };
   }
 

@@ -26,6 +26,10 @@ export async function startStream(session: Session, stream: Stream): Promise<End
   let onOutput: TerminalCall["onOutput"] = () => undefined;
 
   void recorder.failed.then((cause) => session.end(endings[cause]));
+  // The session may have ended while the shell was being stored as open.
+  if (session.isOver()) return null;
+
+  session.isSent = true;
   const pod = await cluster.terminal({
     pod: stored.pod.ref,
     container: shell.target.container,

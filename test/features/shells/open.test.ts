@@ -227,10 +227,24 @@ test("a shell", async (t) => {
     during.input.write("reboot\r");
     await say(`login shell ${await during.code()}`);
     await replaced;
-    await soon(during.says(/was deleted or replaced/));
-    assert.equal(await during.exitCode, 125);
+    await soon(during.says(/its command may have run\. .*was deleted or replaced/));
+    assert.equal(await during.exitCode, 255);
     assert.doesNotMatch(cluster.execs.shells.at(-1).typed, /reboot/);
     assert.equal(during.bytes().length, 0);
+  });
+
+  await t.test("Guarantee (access): a terminal does not connect again once its command was sent", async (t) => {
+    const terminal = start();
+    const loseStore = async () => {
+      t.mock.method(env.deps().store.grants, "get", () => new Promise(() => undefined));
+      await soon(terminal.says(/database does not answer/));
+    };
+    const lost = holdDuring({ cluster, clock }, ({ path }) => path.endsWith("/exec"), loseStore);
+    await say(`login shell ${await terminal.code()}`);
+    await lost;
+
+    assert.match(terminal.said(), /its command may have run/);
+    assert.equal(await terminal.exitCode, 255);
   });
 
   await t.test("prints no control character of a refusal", async () => {
