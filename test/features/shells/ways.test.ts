@@ -127,6 +127,39 @@ test("a shell", async (t) => {
     assert.match(shell.said(), /The shell was cut\. The rule new closes/);
   });
 
+  await t.test(
+    "Guarantee (access): denials for agents and of a place close it, and those of a request don't",
+    async (t) => {
+      const inForce = env.deps().policy();
+      const policy = t.mock.method(env.deps(), "policy");
+      const cel = (expression) => ({ if: { expression, zone: "UTC" } });
+      const shop = { namespaces: ["shop"] };
+      const cases = [
+        [true, { agent: true, verbKinds: ["change"], environments: ["production"] }],
+        [true, { agent: true, verbKinds: ["change"], ...cel('!(verb in ["rollback", "scale"])') }],
+        [true, { verbs: ["exec"], ...cel('place.namespace == "shop"') }],
+        [false, { agent: ["another-client"], verbKinds: ["change"] }],
+        [false, { agent: true, verbs: ["grant"], ...shop }],
+        [false, { verbs: ["exec"], ...cel("!has(args.name)") }],
+        [false, { verbs: ["grant"], ...shop, for: { min: "2h" } }],
+        [false, { verbs: ["grant"], ...shop, ...cel('args["for"] != "1h"') }],
+        [false, { verbKinds: ["change"], ...shop, ...cel('reason == ""') }],
+      ];
+
+      for (const [isClosed, when] of cases) {
+        const match = { ...anyMatch, verbs: [], namespaces: [], ...when };
+        const added = { name: "new", match, replaces: null, effect: { kind: "deny", reason: "Closed." } };
+        policy.mock.mockImplementation(() => ({ ...inForce, rules: [...inForce.rules, added] }));
+
+        const terminal = start();
+        await terminal.says(/The rule new closes|login shell/);
+        assert.equal(/closes/.test(terminal.said()), isClosed, JSON.stringify(when));
+        terminal.signals.emit("SIGINT");
+        await terminal.exitCode;
+      }
+    },
+  );
+
   await t.test("opens on the listener of Slack's HTTP mode, which stops with it open", async () => {
     await testEnv.stopBot();
     const { botToken, apiUrl, signingSecret } = slack;
