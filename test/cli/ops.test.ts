@@ -2,14 +2,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { checkNothingHidden, listOperations, type Operation, toPatch } from "../../src/cli/ops/edit-patch.ts";
+import { jsonPatch } from "../../demo/cluster/patch/json-patch.ts";
+import { mergePatch } from "../../demo/cluster/patch/merge-patch.ts";
+import { patchOfEdit } from "../../src/cli/ops/edit-patch.ts";
 import { withValues } from "../../src/cli/ops/helm-values.ts";
 import { readOptions } from "../../src/cli/ops/options.ts";
 import { exitCodes, planOutcome } from "../../src/cli/ops/outcome.ts";
 import type { Terminal } from "../../src/cli/ops/terminal.ts";
 import { splitLine } from "../../src/cli/ops/tool-line.ts";
+import type { SpelledPatch } from "../../src/commands/cluster/patches/between.ts";
 import { verbs } from "../../src/commands/index.ts";
-import { at, type Json } from "../../src/core/json/json.ts";
+import { at, type Json, type JsonObject } from "../../src/core/json/json.ts";
 import type { TerminalPlan } from "../../src/core/ports/terminal.ts";
 import { requestStates } from "../../src/core/records/request-states.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -114,28 +117,20 @@ test("Helm's values keep their types, and what --set can't say is refused", asyn
     assert.match(await words(text), /can't say exactly/);
 });
 
-/** RFC 6902, for the operations that an edit uses. */
-function applyOperations(object: Json, operations: readonly Operation[]): Json {
-  const result = structuredClone(object);
-  for (const { op, path, value } of operations) {
-    const parent = at(result, ...path.slice(0, -1)) as object;
-    const last = path.at(-1) ?? "";
-    if (op === "test") assert.deepEqual(at(result, ...path), value);
-    else if (Array.isArray(parent))
-      parent.splice(Number(last), op === "add" ? 0 : 1, ...(op === "remove" ? [] : [value]));
-    else if (op === "remove") Reflect.deleteProperty(parent, last);
-    else Reflect.set(parent, last, value);
-  }
-  return result;
+/** Only the server can apply a strategic patch, and a custom resource gets none. */
+function applyPatch(object: JsonObject, { type, body }: SpelledPatch): Json {
+  const copy = JSON.parse(JSON.stringify({ object, body }));
+  return type === "json" ? jsonPatch(copy.object, copy.body) : mergePatch(copy.object, copy.body);
 }
 
-const roundTrip = (value: unknown): Json => JSON.parse(JSON.stringify(value));
+const roundTrip = (value: unknown): JsonObject => JSON.parse(JSON.stringify(value));
 const shown = fc.constantFrom("1", "2", "***", "a=***");
 const variables = fc.uniqueArray(fc.record({ name: fc.constantFrom("A", "B", "C", "D"), value: shown }), {
   selector: ({ name }) => name,
 });
 const objects = fc
   .record({
+    apiVersion: fc.constant("example.com/v1"),
     env: variables,
     args: fc.array(shown, { maxLength: 4 }),
     data: fc.dictionary(fc.constantFrom("x", "y"), shown),
@@ -145,26 +140,18 @@ const objects = fc
 test("Guarantee (secrets): The patch of an edit gives the edited object, and leaves each hidden value under its name", () => {
   fc.assert(
     fc.property(objects, objects, fc.constantFrom("env", "args", "data"), (before, other, field) => {
-      const after = roundTrip({ ...(before as object), [field]: at(other, field) });
-      const operations = listOperations(before, after);
-      assert.deepEqual(applyOperations(before, operations), after);
-      if (checkNothingHidden(operations) !== null) return;
+      const after = roundTrip({ ...before, [field]: at(other, field) });
+      const patch = patchOfEdit(before, after);
+      if (isRefusal(patch)) return assert.match(JSON.stringify(after[field]), /\*\*\*/);
+      assert.deepEqual(applyPatch(before, patch), after);
 
       const stored = JSON.stringify(before).replaceAll(
         /"name":"(\w)","value":"([^"]*)\*\*\*/g,
         '"name":"$1","value":"$2secret of $1',
       );
-      const written = JSON.stringify(applyOperations(JSON.parse(stored.replaceAll("***", "secret")), operations));
+      const written = JSON.stringify(applyPatch(JSON.parse(stored.replaceAll("***", "secret")), patch));
       assert.doesNotMatch(written, /\*\*\*|"name":"(\w)","value":"[^"]*secret of (?!\1)/);
     }),
     { numRuns: 300 },
   );
-});
-
-test("an edit outside of lists is a merge patch", () => {
-  const operations = listOperations({ a: { "x/y": 1, gone: 1 }, list: [1] }, { a: { "x/y": 2 }, list: [1] });
-  assert.deepEqual(toPatch(operations), { type: "merge", body: { a: { "x/y": 2, gone: null } } });
-  assert.deepEqual(toPatch(listOperations({ "x/~": [1] }, { "x/~": [1, 2] })).body, [
-    { op: "add", path: "/x~1~0/1", value: 2 },
-  ]);
 });

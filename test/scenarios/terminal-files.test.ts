@@ -181,11 +181,8 @@ test("Guarantee (secrets): A hidden value that comes back unchanged from the edi
   await succeeds("edit cm/worker -n shop", editor("s/steady/quick/"));
   assert.deepEqual(at(live("ConfigMap", "worker"), "data"), { url: `amqp://worker:${stored}@queue`, mode: "quick" });
 
-  assert.match(
-    (await ops("edit cronjob/feed -n shop --no-wait", editor("s/--level=1/--level=2/"))).err,
-    /could uncover a hidden/,
-  );
   const refused = [
+    ["cronjob/feed", "s/--level=1/--level=2/"],
     ["cronjob/feed", "s/DB_PASSWORD/PG_PASSWORD/"],
     ["cm/worker", "s/@queue/@other/"],
     ["cm/worker", "s/ url:/ address:/"],
@@ -193,6 +190,13 @@ test("Guarantee (secrets): A hidden value that comes back unchanged from the edi
   ] as const;
   for (const [target, script] of refused)
     assert.match((await ops(`edit ${target} -n shop --no-wait`, editor(script))).err, /mark of a hidden value/, script);
+});
+
+test("an edit keeps the rest of a long text, with its line ends", async () => {
+  const text = `level: low\r\n${"a line\u00a0of  text\t\r\n".repeat(200)}`;
+  testEnv.cluster.objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata: inShop("long"), data: { text } });
+  await succeeds("edit cm/long -n shop", editor("s/level: low/level: high/"));
+  assert.equal(at(live("ConfigMap", "long"), "data", "text"), text.replace("low", "high"));
 });
 
 test("an edit without a change requests nothing, and one that fails keeps the person's work", async () => {

@@ -4,13 +4,14 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringify } from "yaml";
+import type { SpelledPatch } from "../../commands/cluster/patches/between.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { LocalContext } from "../../core/ports/terminal.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { shellWord } from "../output.ts";
 import { readDocuments, targetOf } from "./documents.ts";
-import { checkNothingHidden, listOperations, type Operation, toPatch } from "./edit-patch.ts";
+import { patchOfEdit } from "./edit-patch.ts";
 import { checkKeepsOtherKeys, secretManifest } from "./edit-secret.ts";
 import { editFile, header } from "./editor.ts";
 import type { Outcome } from "./outcome.ts";
@@ -93,7 +94,7 @@ async function editObject(session: Session, editing: Editing): Promise<Prepared 
 }
 
 type Change =
-  | { readonly kind: "patch"; readonly operations: readonly Operation[] }
+  | { readonly kind: "patch"; readonly patch: SpelledPatch }
   | { readonly kind: "secret"; readonly manifest: string; readonly keys: readonly string[] };
 
 function toRequest({ original, cluster, flags }: Editing, change: Change) {
@@ -104,7 +105,7 @@ function toRequest({ original, cluster, flags }: Editing, change: Change) {
       body: change.manifest,
     };
 
-  const { type, body } = toPatch(change.operations);
+  const { type, body } = change.patch;
   const words = ["patch", `${cluster}:${targetOf(original)}`, "--type", type, ...flags];
   return { words, fileFlag: "--patch-file", body: JSON.stringify(body) };
 }
@@ -126,7 +127,8 @@ function readChange(original: JsonObject, saved: string): Change | Refusal | nul
   if (targetOf(edited) !== targetOf(original) || edited.apiVersion !== original.apiVersion)
     return refuse("bad-value", "An edit can't change apiVersion, kind, name or namespace.", "Put them back.");
 
-  const operations = listOperations(original, edited);
-  if (operations.length === 0) return null;
-  return checkNothingHidden(operations) ?? secretManifest(original, edited) ?? { kind: "patch", operations };
+  const patch = patchOfEdit(original, edited);
+  if (isRefusal(patch)) return patch;
+  if (patch.edits.length === 0) return null;
+  return secretManifest(original, edited) ?? { kind: "patch", patch };
 }

@@ -26,10 +26,9 @@ const maxLength = 1_400;
  */
 export function patchBetween(ref: ObjectRef, from: JsonObject, to: JsonObject): Invocation | null {
   const states = { from: normalizeObject(from), to: normalizeObject(to) };
-  const edits = editsByName(states);
+  const { edits, type, body } = spellPatch(ref.kind.group, states);
   const shown = asShown(states.to);
   if (edits.length === 0 || edits.some(({ path, after }) => !sameJson(after, valueAt(shown, path)))) return null;
-  const { type, body } = spell(ref, edits, states);
   const patch = JSON.stringify(body);
   if (quoteValue(patch).length > maxLength || redact(patch) !== patch) return null;
   if ((checkPatchValues(body) ?? checkFields(ref, body)) !== null) return null;
@@ -39,6 +38,18 @@ export function patchBetween(ref: ObjectRef, from: JsonObject, to: JsonObject): 
 interface States {
   readonly from: JsonObject;
   readonly to: JsonObject;
+}
+
+export interface SpelledPatch {
+  readonly edits: readonly Edit[];
+  readonly type: PatchType;
+  readonly body: Json;
+}
+
+/** Checks nothing: the patch may hold a hidden value. `group` is the object's API group. */
+export function spellPatch(group: string, states: States): SpelledPatch {
+  const edits = editsByName(states);
+  return { edits, ...spell(group, edits, states) };
 }
 
 /** A list without names is written whole, because an index may mean another item later. */
@@ -55,14 +66,14 @@ const isItem = (path: FieldPath): boolean => typeof path.at(-1) === "object";
 const isInItem = ({ path }: Edit): boolean => path.some((step) => typeof step === "object");
 
 /** Merge patches come first: they do the same whether or not the change is made, so they can be dry-run before it. */
-function spell(ref: ObjectRef, edits: readonly Edit[], states: States): { type: PatchType; body: Json } {
+function spell(group: string, edits: readonly Edit[], states: States): { type: PatchType; body: Json } {
   const merged = edits.map(({ path, after }) =>
     after === undefined && isItem(path)
       ? { path: [...path, "$patch"], after: "delete" }
       : { path, after: after ?? null },
   );
   if (!edits.some(isInItem)) return { type: "merge", body: applyEdits({}, merged) };
-  if (!isBuiltInGroup(ref.kind.group) || !edits.every(isStrategic))
+  if (!isBuiltInGroup(group) || !edits.every(isStrategic))
     return { type: "json", body: toOperations(edits, states) };
   const orders = edits.flatMap(({ path, after }) => {
     if (!isItem(path) || after === undefined) return [];
