@@ -44,7 +44,8 @@ export async function withListedObjects(parsed: Parsed, { ports, text, context }
 
   // The channel's namespace applies only in the channel's cluster.
   const isHere = (context.cluster ?? cluster.info.name) === cluster.info.name;
-  const namespaces = { typed: parsed.namespace, fallback: (isHere ? context.namespace : null) ?? "default" };
+  const fallback = parsed.defaultNamespace ?? (isHere ? context.namespace : null) ?? "default";
+  const namespaces = { typed: parsed.namespace, fallback };
   const names: string[] = [];
   for (const document of documents) {
     const name = await nameObject(cluster, document, namespaces);

@@ -100,6 +100,8 @@ test("with several clusters, a change goes to that of the current context, or is
   };
   assert.deepEqual([clusterOf("staging", "restart", "a"), clusterOf("staging", "apply")], ["staging", "staging"]);
   assert.equal(clusterOf("staging", "apply", "--cluster", "production"), "production");
+  assert.equal(clusterOf("staging", "delete", "clusterrole", "system:old"), "staging");
+  assert.equal(clusterOf("staging", "restart", "production:shop/a"), undefined);
   assert.equal(clusterOf("gke_acme_staging", "apply"), "Add --cluster production or --cluster staging");
 });
 

@@ -94,8 +94,24 @@ test("a folder is applied in kubectl's order, in any encoding, and deleted again
   assert.match((await ops(`kubectl diff -Rf ${folder} -n shop`)).all, /f-d/);
 
   assert.match((await ops(`kubectl delete -f ${folder} --no-wait`)).err, /default/);
+  assert.match((await ops(`delete cm/f-c -f ${folder} -n shop`)).err, /takes no file here/);
   await succeeds(`kubectl delete -f ${folder}/a.yaml -f ${folder}/b.yml -n shop`);
   assert.deepEqual([live("ConfigMap", "f-a"), live("ConfigMap", "f-b")], [null, null]);
+});
+
+test("delete -f takes the context's namespace only for objects without one, and names those that are absent", async () => {
+  const put = (name: string, namespace: string) =>
+    testEnv.cluster.objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace } });
+  put("near", "shop");
+  put("near", "default");
+  put("far", "default");
+  const config = "current-context: production\ncontexts: [{ name: production, context: { namespace: shop } }]";
+  const env = { KUBECONFIG: join(writeFiles(testEnv, { config }), "config") };
+  const stdin = [configMap("absent"), configMap("near"), configMap("far", ", namespace: default")].join("\n---\n");
+
+  assert.match(await succeeds("kubectl delete -f -", { env, stdin, user: dev }), /don't exist: \S*absent/);
+  assert.deepEqual([live("ConfigMap", "near"), live("ConfigMap", "far", "default")], [null, null]);
+  assert.notEqual(live("ConfigMap", "near", "default"), null);
 });
 
 test("the second stage of a manifest from the standard input is followed", async () => {

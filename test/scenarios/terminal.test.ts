@@ -197,6 +197,15 @@ test("Guarantee (agents): A line of kubectl from a terminal goes to the namespac
   assert.match((await planned("restart three", withContext("production", "web"))).title, /three/);
 });
 
+test("kubectl scales several workloads by one request", async () => {
+  for (const names of ["deploy three four", "deploy/three deploy/four"]) {
+    const { title } = await planned(`kubectl scale ${names} --replicas=7`, withContext("production", "shop"));
+    assert.match(title, /^Scale 2 deployments in shop .*to 7/);
+  }
+  const { title } = await planned("kubectl scale deploy --all --replicas=7", withContext("production", "shop"));
+  assert.match(title, /^Scale \d+ deployments in shop/);
+});
+
 test("a line that asks for a terminal goes to the shell, which is no request", async () => {
   assert.equal((await ops("kubectl exec -it one -n shop --json -- sh")).code, 2);
   const unreadable = await ops("kubectl exec -it one -- sh", { env: { KUBECONFIG: testEnv.directory } });

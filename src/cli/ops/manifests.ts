@@ -15,24 +15,13 @@ const impliedFlags = ["server-side", "wait"];
 
 export const createNote = "This is applied: kubectl would refuse an object that exists, and the bot changes it.";
 
-export async function withManifests(
-  line: ToolLine,
-  terminal: Terminal,
-  contextNamespace: string | null,
-): Promise<WithFiles | Refusal> {
+export async function withManifests(line: ToolLine, terminal: Terminal): Promise<WithFiles | Refusal> {
   const [verb = "", second] = line.words;
   const sources = checkWords(line) ?? (await readSources(line, terminal));
   if (isRefusal(sources)) return sources;
 
   const namespace = lastValue(line, "n", "namespace");
   const flags = otherFlags(line, ...fileFlags, ...impliedFlags);
-  if (verb === "delete") {
-    const objects = readAll(sources);
-    if (isRefusal(objects)) return objects;
-    const fallback = namespace === undefined ? (contextNamespace ?? "default") : null;
-    return checkNamespace(objects, namespace) ?? asDeletion(objects, flags, fallback);
-  }
-
   const isCreate = verb === "create" && second === undefined;
   return (
     checkSources(sources, namespace) ?? {
@@ -52,7 +41,7 @@ function checkWords({ tool, words: [verb, ...others], tail }: ToolLine): Refusal
     );
 
   // Some of the bot's own verbs have two words.
-  const hasNames = others.length > 0 && (tool !== null || verb === "delete");
+  const hasNames = others.length > 0 && tool !== null;
   if (!hasNames && tail.length === 0) return null;
   return refuse(
     "too-many-words",
@@ -146,13 +135,6 @@ function checkNamespace(objects: readonly JsonObject[], namespace: string | unde
     `${targetOf(other)} is not in the namespace ${namespace}.`,
     "Leave -n out, or change the file.",
   );
-}
-
-/** Without a namespace the bot would take an object of that name from any, so one is always given. */
-function asDeletion(objects: readonly JsonObject[], flags: readonly string[], fallback: string | null): WithFiles {
-  const lacksNamespace = objects.some((object) => textAt(object, "metadata", "namespace") === "");
-  const place = fallback !== null && lacksNamespace ? ["-n", fallback] : [];
-  return { words: ["delete", ...objects.map(targetOf), ...flags, ...place], manifest: null };
 }
 
 export async function withPatchFile(line: ToolLine, path: string, terminal: Terminal): Promise<WithFiles | Refusal> {

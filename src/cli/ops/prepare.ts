@@ -31,7 +31,7 @@ export async function prepareLine(session: Session): Promise<Prepared | Outcome 
   const isKubectlLike = line.tool === "kubectl" || line.tool === null;
   if (isKubectlLike && verb === "edit") return (await import("./edit.ts")).prepareEdit(session, line, context);
 
-  const local = await readLocalFiles(session, line, context?.namespace ?? null);
+  const local = await readLocalFiles(session, line);
   if (isRefusal(local)) return local;
   return { words: options.words, manifest: null, ...local, context };
 }
@@ -39,11 +39,7 @@ export async function prepareLine(session: Session): Promise<Prepared | Outcome 
 export type WithFiles = Omit<Prepared, "context">;
 
 /** Returns null for a line that names no file. What is needed for files is loaded only here. */
-async function readLocalFiles(
-  { terminal }: Session,
-  line: ToolLine,
-  namespace: string | null,
-): Promise<WithFiles | Refusal | null> {
+async function readLocalFiles({ terminal }: Session, line: ToolLine): Promise<WithFiles | Refusal | null> {
   const [verb = "", second = ""] = line.words;
   const has = (...names: readonly string[]): boolean => flagsNamed(line, ...names).length > 0;
 
@@ -63,5 +59,5 @@ async function readLocalFiles(
   // For `logs`, -f means follow.
   const takesFiles = /^(?:apply|diff|create|replace|delete)$/.test(verb) || (line.tool === null && second === "apply");
   if (!takesFiles || !has("f", "filename", "k", "kustomize")) return null;
-  return (await import("./manifests.ts")).withManifests(line, terminal, namespace);
+  return (await import("./manifests.ts")).withManifests(line, terminal);
 }

@@ -17,6 +17,8 @@ export interface Parsed {
   /** kubectl's `--cluster` and `-n`, for targets that leave them out. */
   readonly cluster: string | null;
   readonly namespace: string | null;
+  /** From a terminal's kubeconfig, for `delete -f`. Unlike with `-n`, an object may name another. */
+  readonly defaultNamespace?: string;
 }
 
 export type Verbs = ReadonlyMap<string, AnyAction>;

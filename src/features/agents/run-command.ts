@@ -85,12 +85,16 @@ function buildCommandInput(
   };
 }
 
-function checkManifest({ action, typed }: Parsed, manifest: string | null): Refusal | null {
-  const takesManifest =
-    Object.values(action.params).some(({ place }) => place === "document") ||
-    listsByManifest(action, typed, manifest !== null);
-  if (takesManifest === (manifest !== null)) return null;
-  return takesManifest
+export function takesManifest({ action, typed }: Parsed, hasManifest: boolean): boolean {
+  const hasParam = Object.values(action.params).some(({ place }) => place === "document");
+  return hasParam || listsByManifest(action, typed, hasManifest);
+}
+
+function checkManifest(parsed: Parsed, manifest: string | null): Refusal | null {
+  const { action } = parsed;
+  const hasManifest = manifest !== null;
+  if (takesManifest(parsed, hasManifest) === hasManifest) return null;
+  return !hasManifest
     ? refuse("missing-argument", `${action.name} needs a manifest.`, "Give its text in “manifest”.")
     : refuse("bad-argument", `${action.name} takes no manifest.`, "Leave “manifest” out.");
 }

@@ -29,7 +29,7 @@ export function placeShellLine(
   if (isRefusal(line)) return line;
 
   const { target, cluster, namespace } = line;
-  const typed = { target, cluster: cluster ?? undefined, hasNamespace: namespace !== null, takesTarget: true };
+  const typed = { target, cluster: cluster ?? undefined, hasNamespace: namespace !== null };
   const chosen = choosePlace(typed, context, { clusters, isChange: true });
   return isRefusal(chosen) ? chosen : { line: { ...line, ...chosen.place }, notes: chosen.notes };
 }

@@ -3,6 +3,7 @@
 
 import type { LocalContext } from "../../../core/ports/terminal.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { listsByManifest } from "../../../core/verbs/more-targets.ts";
 import type { Parsed } from "../../../dispatch/api/arguments.ts";
 
 export interface Placed {
@@ -23,7 +24,6 @@ interface Typed {
   readonly target: string | undefined;
   readonly cluster: string | undefined;
   readonly hasNamespace: boolean;
-  readonly takesTarget: boolean;
 }
 
 export function placeLine(parsed: Parsed, context: LocalContext | null, facts: Facts): Placed | Refusal {
@@ -31,7 +31,6 @@ export function placeLine(parsed: Parsed, context: LocalContext | null, facts: F
     target: parsed.typed.target,
     cluster: parsed.cluster ?? parsed.typed.cluster,
     hasNamespace: (parsed.namespace ?? parsed.typed.namespace ?? parsed.typed.allNamespaces) !== undefined,
-    takesTarget: "target" in parsed.action.params,
   };
   const chosen = choosePlace(typed, context, facts);
   return isRefusal(chosen) ? chosen : { withPlace: (other) => withPlace(other, chosen.place), notes: chosen.notes };
@@ -43,7 +42,8 @@ export function choosePlace(
   context: LocalContext | null,
   { clusters, isChange }: Facts,
 ): { readonly place: Place; readonly notes: readonly string[] } | Refusal {
-  const isFullName = typed.target?.includes(":") === true;
+  // A colon after a slash belongs to a name, as in clusterrole/system:node.
+  const isFullName = /^[^/]*:/.test(typed.target ?? "");
   if (context === null || isFullName) return { place: {}, notes: [] };
 
   const isUnknown = typed.cluster === undefined && !clusters.includes(context.name);
@@ -63,7 +63,7 @@ export function choosePlace(
   else if (typed.cluster === undefined) place.cluster = context.name;
 
   if (!typed.hasNamespace && context.namespace !== null) place.namespace = context.namespace;
-  else if (!typed.hasNamespace && isChange && typed.takesTarget)
+  else if (!typed.hasNamespace && isChange && typed.target !== undefined)
     notes.push("Neither the line nor its context has a namespace, so the bot looks for the name in all of them.");
 
   const flags = Object.entries(place).map(([flag, name]) => `--${flag} ${name}`);
@@ -73,9 +73,11 @@ export function choosePlace(
 
 /** A verb takes them as its own parameters, or else as the place of its target. */
 function withPlace(parsed: Parsed, place: Place): Parsed {
+  const isFromFiles = listsByManifest(parsed.action, parsed.typed, true);
   let placed = parsed;
   for (const [flag, name] of Object.entries(place)) {
     if (flag in parsed.action.params) placed = { ...placed, typed: { ...placed.typed, [flag]: name } };
+    else if (flag === "namespace" && isFromFiles) placed = { ...placed, defaultNamespace: name };
     else placed = { ...placed, [flag]: name };
   }
   return placed;

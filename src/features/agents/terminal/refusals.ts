@@ -5,6 +5,7 @@ import { detailOf, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import type { Parsed } from "../../../dispatch/api/arguments.ts";
 import { wholeText } from "../../../language/parse/next-command.ts";
+import { takesManifest } from "../run-command.ts";
 import { forTerminal, isForTerminal, type Spelling, spellCommand } from "./commands.ts";
 import { withoutEntities } from "./words.ts";
 
@@ -27,15 +28,15 @@ export function checkUsable(
       "Here each request shows its plan, and waits for an approval. To compare a manifest: countersign ops diff -f FILE",
     );
 
-  const takesManifest = Object.values(action.params).some(({ place }) => place === "document");
-  if (takesManifest === (manifest !== null)) return null;
-  if (takesManifest)
+  const hasManifest = manifest !== null;
+  if (takesManifest(parsed, hasManifest) === hasManifest) return null;
+  if (!hasManifest)
     return refuse(
       "missing-argument",
       `${action.name} needs a manifest.`,
       "Add -f FILE, or -f - for the standard input.",
     );
-  return refuse("bad-argument", `${action.name} takes no file.`, "Leave -f out.");
+  return refuse("bad-argument", `${action.name} takes no file here.`, "Leave -f out, or the names.");
 }
 
 export function refusedAnswer(deps: Spelling, refusal: Refusal): RefusedAnswer {
