@@ -4,6 +4,7 @@ import { mapMessage } from "../../../core/messages/map-message.ts";
 import type { Icon, Message, Part, Piece, Text } from "../../../core/messages/message.ts";
 import { allButtons } from "../../../core/messages/pieces.ts";
 import { plainText } from "../../../core/messages/plain-text.ts";
+import { outputVerb } from "../../../core/records/output.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { alignColumns } from "../../../kubernetes/print/columns.ts";
@@ -16,19 +17,26 @@ interface Rendered {
   readonly notes: readonly string[];
 }
 
-/** Of `get`, only kubectl's text is the answer, so that `$(…)` takes no sentence for a name. */
-export function renderAnswer(deps: Spelling, answer: Message, isGet: boolean): Rendered {
+/** Of `get` and `output`, no sentence is a part of the answer, so that `$(…)` takes none for a name. */
+export function renderAnswer(deps: Spelling, answer: Message, verb: string | null): Rendered {
   const { summary, parts, attachments } = mapMessage(answer, redact);
   const pieces = parts.flatMap(toPieces);
   const lines = (some: readonly Piece[]) => some.flatMap((piece) => pieceLines(deps, piece));
 
-  const remarks: readonly Piece["kind"][] = isGet ? ["small", "buttons", "menu", "text"] : ["small", "buttons", "menu"];
+  const isGet = verb === "get";
+  const remarks: Piece["kind"][] = ["small", "buttons", "menu"];
+  if (isGet || verb === outputVerb) remarks.push("text");
   const notes = lines(pieces.filter(({ kind }) => remarks.includes(kind)));
   if (isGet && answer.printed !== undefined) return { text: redact(answer.printed.text), notes };
 
   const files = attachments.map(({ text, picture }) => (picture === undefined ? text : plotText(picture)));
-  const body = parts.length === 0 ? [summary] : lines(pieces.filter(({ kind }) => !remarks.includes(kind)));
-  return { text: [...body, ...files].join("\n"), notes };
+  // Slack shows the end of a long output beside its file. Here those lines would come twice.
+  const isExcerpt = (piece: Piece): boolean =>
+    verb === outputVerb && piece.kind === "code" && files.some((file) => file.trimEnd().endsWith(piece.text));
+  const shown = pieces.filter((piece) => !remarks.includes(piece.kind) && !isExcerpt(piece));
+  const body = parts.length === 0 ? [summary] : lines(shown);
+  const printed = pieces.some(isExcerpt) ? attachments.map(({ name }) => `The file ${name} is printed whole.`) : [];
+  return { text: [...body, ...files].join("\n"), notes: [...notes, ...printed] };
 }
 
 function toPieces(part: Part): readonly Piece[] {

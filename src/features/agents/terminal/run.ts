@@ -36,7 +36,7 @@ export async function runLine(session: Session, line: TerminalLine): Promise<Ter
   if (isRefusal(parsed) || parsed.action.kind === "read") {
     const message = await read(session, prepared);
     if (isRefusal(message)) return message;
-    const answer = renderAnswer(deps, message, isGet(parsed));
+    const answer = renderAnswer(deps, message, isRefusal(parsed) ? null : parsed.action.name);
     return { kind: "text", text: answer.text, notes: [...notes, ...answer.notes] };
   }
 
