@@ -16,10 +16,12 @@ import { at, type Json, type JsonObject } from "../../src/core/json/json.ts";
 import type { TerminalPlan } from "../../src/core/ports/terminal.ts";
 import { requestStates } from "../../src/core/records/request-states.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { escapedText } from "../../src/core/verbs/command-text.ts";
 import { placeLine } from "../../src/features/agents/terminal/place.ts";
 import { spellLine } from "../../src/features/agents/terminal/words.ts";
 import { parse } from "../../src/language/parse/parse.ts";
+import { flagsOf } from "../../src/language/parse/tools/account.ts";
 import { byPath } from "../architecture/graph.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { runCli } from "./capture.ts";
@@ -103,6 +105,20 @@ test("with several clusters, a change goes to that of the current context, or is
   assert.equal(clusterOf("staging", "delete", "clusterrole", "system:old"), "staging");
   assert.equal(clusterOf("staging", "restart", "production:shop/a"), undefined);
   assert.equal(clusterOf("gke_acme_staging", "apply"), "Add --cluster production or --cluster staging");
+});
+
+test("a flag of a verb that takes files keeps its value, though the line is put in another order", () => {
+  const hasDocument = ({ params }: AnyAction) => Object.values(params).some(({ place }) => place === "document");
+  for (const action of verbs.values()) {
+    const isNamed = /^(?:delete|patch|helm install|helm upgrade)$/.test(action.name);
+    const isApplied = hasDocument(action) && /(?:apply|diff)$/.test(action.name);
+    if (!isNamed && !isApplied) continue;
+
+    const flags = [...flagsOf(action)].filter(([name, kind]) => kind === "value" && name !== "reason");
+    const line = splitLine([...action.name.split(" "), ...flags.flatMap(([name]) => [`--${name}`, `of-${name}`])]);
+    const strays = line.words.filter((word) => word.startsWith("of-"));
+    assert.deepEqual(strays, [], action.name);
+  }
 });
 
 test("Helm's values keep their types, and what --set can't say is refused", async (t) => {

@@ -33,7 +33,7 @@ export async function withValues(line: ToolLine, terminal: Terminal): Promise<Wi
     );
 
   const flags = own.flatMap(({ flag, text }) => [flag, text]);
-  const note = "The file's values are sent as --set. A release keeps its other values, as with --reuse-values.";
+  const note = "The file's values are sent as --set, which the card shows. An upgrade keeps all other values.";
   return {
     words: ["helm", ...line.words, ...flags, ...otherFlags(line, "f", "values"), ...line.tail],
     manifest: null,

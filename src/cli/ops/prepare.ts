@@ -1,10 +1,12 @@
 // Does the local part of a line: its files, its editor, and the context that its tool would have used.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { checkNoLocalChart } from "./helm-chart.ts";
 import { readContext } from "./kubeconfig.ts";
 import type { Outcome } from "./outcome.ts";
 import type { Line } from "./send.ts";
 import type { Session } from "./session.ts";
+import type { Terminal } from "./terminal.ts";
 import { flagsNamed, lastValue, splitLine, type ToolLine } from "./tool-line.ts";
 
 export interface Prepared extends Line {
@@ -43,10 +45,7 @@ async function readLocalFiles({ terminal }: Session, line: ToolLine): Promise<Wi
   const [verb = "", second = ""] = line.words;
   const has = (...names: readonly string[]): boolean => flagsNamed(line, ...names).length > 0;
 
-  if (line.tool === "helm")
-    return has("f", "values") && verb !== "list" && verb !== "ls"
-      ? (await import("./helm-values.ts")).withValues(line, terminal)
-      : null;
+  if (line.tool === "helm") return checkNoLocalChart(line) ?? readHelmValues(line, terminal);
   if (line.tool === "flux") return null;
 
   const isGenerated = second === "secret" || (/^(?:configmap|cm)$/.test(second) && has("from-file", "from-env-file"));
@@ -60,4 +59,10 @@ async function readLocalFiles({ terminal }: Session, line: ToolLine): Promise<Wi
   const takesFiles = /^(?:apply|diff|create|replace|delete)$/.test(verb) || (line.tool === null && second === "apply");
   if (!takesFiles || !has("f", "filename", "k", "kustomize")) return null;
   return (await import("./manifests.ts")).withManifests(line, terminal);
+}
+
+/** For `helm list`, -f is a filter. */
+async function readHelmValues(line: ToolLine, terminal: Terminal): Promise<WithFiles | Refusal | null> {
+  const hasValues = flagsNamed(line, "f", "values").length > 0 && !/^(?:list|ls)$/.test(line.words[0] ?? "");
+  return hasValues ? (await import("./helm-values.ts")).withValues(line, terminal) : null;
 }

@@ -22,7 +22,9 @@ export interface ToolLine {
   readonly tail: readonly string[];
 }
 
-const moreValueFlags = "p patch patch-file from-literal from-file from-env-file cert key conflicts via w workspace";
+/** Those of the lines with files, and of the bot's own verbs that take files. */
+const moreValueFlags = `p patch patch-file from-literal from-file from-env-file cert key
+  cluster context conflicts via taints or-install instance w workspace`;
 
 export function splitLine(all: readonly string[]): ToolLine {
   const [own, tail] = splitAtDashes(all);

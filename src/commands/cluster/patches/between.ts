@@ -73,8 +73,7 @@ function spell(group: string, edits: readonly Edit[], states: States): { type: P
       : { path, after: after ?? null },
   );
   if (!edits.some(isInItem)) return { type: "merge", body: applyEdits({}, merged) };
-  if (!isBuiltInGroup(group) || !edits.every(isStrategic))
-    return { type: "json", body: toOperations(edits, states) };
+  if (!isBuiltInGroup(group) || !edits.every(isStrategic)) return { type: "json", body: toOperations(edits, states) };
   const orders = edits.flatMap(({ path, after }) => {
     if (!isItem(path) || after === undefined) return [];
     const names = listAt(valueAt(states.to, path.slice(0, -1))).map((item) => ({ name: textAt(item, "name") }));

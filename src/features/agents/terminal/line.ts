@@ -81,6 +81,8 @@ function readTranslated({ verbs }: Deps, line: Line, translated: Translated): Re
     );
 
   const parsed = parse(escapedText(command), verbs);
+  if (translated.isRemark === true) return { command, parsed, manifest: null, notes: [note] };
+
   // The verb's own refusal of a dry run keeps the real command from being offered in its place.
   const wantsDryRun = line.words.some((word) => word.startsWith("--dry-run"));
   if (isRefusal(parsed) || note === "" || (parsed.dryRun && (wantsDryRun || parsed.leftOutFlags === undefined)))

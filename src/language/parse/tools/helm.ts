@@ -102,6 +102,7 @@ export const helm: Tool = {
       typed: "upgrade",
       command: upgradeOrInstall,
       note: `${keepsChart} If there is none, it is installed.`,
+      isRemark: true,
       flags: installFlags,
     },
     { typed: "upgrade", command: upgrade(""), note: keepsChart, harmlessWords: [1], flags: upgradeFlags },

@@ -55,6 +55,8 @@ export interface Translation {
   readonly doubtfulWords?: readonly number[];
   /** Describes what the command does differently. */
   readonly note?: string | ((line: Line) => string);
+  /** A terminal prints the note and goes on. After any other note, it only offers the command. */
+  readonly isRemark?: true;
   /** The command's target is an app, and stands for the one of its workloads that fits this. Pure. */
   readonly workload?: (line: Line) => WorkloadFilter;
   /** The bot can't do this. The sentence says so, and the command is the nearest thing. */

@@ -26,6 +26,8 @@ export interface Translated {
   readonly command: string;
   /** What the command leaves out or does differently. "" if it does exactly what the line says. */
   readonly note: string;
+  /** Nothing is left out, and the note need not stop the command. */
+  readonly isRemark?: boolean | undefined;
   /** The bot can't do it, and the command is only the nearest thing. */
   readonly isInstead: boolean;
   /** Follows the note if the bot can't do it. */
@@ -168,6 +170,7 @@ export function withAccount(
   return {
     command: [command, ...flags, ...reminder, ...(isDry ? ["--dry-run"] : []), ...(isChange ? reason : [])].join(" "),
     note: notes.filter((note) => note).join(" "),
+    isRemark: translation.isRemark === true && texts.length === 0,
     isInstead: false,
     workload: translation.workload?.(line),
     sideEffect: inSamePlace(translation.sideEffect?.(line) ?? null, flags),
