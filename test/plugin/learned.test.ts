@@ -70,6 +70,14 @@ test("Guarantee (plugins): A secret in what apply learned is in no sentence of t
   assert.match(await follow(verify, learned), /^(?!.*plumtr).*400/);
 });
 
+test("Guarantee (plugins): No part of a learned secret stays where a long sentence is cut", async () => {
+  const learned = { token: "plumtreeplumtree" };
+  const cutAt = (length: number): string => `${"a".repeat(length - 9)} ${learned.token} and more`;
+
+  assert.doesNotMatch(await follow(() => assert.fail(cutAt(400)), learned), /plum/);
+  assert.doesNotMatch(await follow(() => ({ state: "failed", message: cutAt(1_000) }), learned), /plum/);
+});
+
 test("it is stored encrypted, kept while its key is missing, and erased at the end", () => {
   const encryptor = { key: randomBytes(32), random: randomBytes };
   const step = { index: 0, object: "x", state: "written", says: "", resourceVersion: null, auditId: null } as const;

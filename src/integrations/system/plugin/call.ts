@@ -8,6 +8,8 @@ export interface PluginCall {
   readonly plugin: string;
   /** Completes "failed in …". */
   readonly what: string;
+  /** Hides known secrets in an error. It runs before the text is cut, since it would miss a part of one. */
+  readonly hide?: (text: string) => string;
 }
 
 /** Carries one of the bot's own refusals through a plugin's code. */
@@ -38,7 +40,7 @@ export const outsidePlugin = <T>(work: () => T): T => running.run(undefined, wor
 /** In a listener for uncaught errors: describes the error if a plugin's timer or promise threw it, or else null. */
 export function describeStrayError(error: unknown): string | null {
   const call = running.getStore();
-  return call === undefined ? null : pluginFailed(call, errorText(error)).message;
+  return call === undefined ? null : pluginFailed(call, errorText(error, call.hide)).message;
 }
 
 export function callPluginSync<T>(call: PluginCall, work: () => T): T | Refusal {
@@ -75,7 +77,7 @@ export async function callPlugin<T>(
 }
 
 const toRefusal = (call: PluginCall, error: unknown): Refusal =>
-  RefusalError.refusalIn(error) ?? pluginFailed(call, errorText(error));
+  RefusalError.refusalIn(error) ?? pluginFailed(call, errorText(error, call.hide));
 
 function pluginFailed({ plugin, what }: PluginCall, why: string): Refusal {
   const message = `The plugin ${plugin} failed in ${what}: ${why.replace(/\.$/, "")}.`;
@@ -83,9 +85,9 @@ function pluginFailed({ plugin, what }: PluginCall, why: string): Refusal {
 }
 
 /** Anything can be thrown, also a value that throws when it is read. */
-export function errorText(error: unknown): string {
+export function errorText(error: unknown, hide = (text: string) => text): string {
   try {
-    return oneLine(String((error as Error | null)?.message ?? error), 400) || "an error without a message";
+    return oneLine(hide(String((error as Error | null)?.message ?? error)), 400) || "an error without a message";
   } catch {
     return "an error that can't be read";
   }

@@ -16,29 +16,41 @@ import * as is from "./shapes.ts";
 
 const stateShape = is.oneOf("pending", "done", "conflict");
 const effectStates = { pending: "undone", done: "done", conflict: "other" } as const;
-const statusShape = is.object({
-  state: is.oneOf("running", "done", "failed", "unknown"),
-  message: line(1_000),
-  progress: is.optional(is.object({ done: is.integer(0, 1e15), total: is.integer(0, 1e15) })),
-  cursor: is.optional(is.string(1_000)),
-});
+/** Secrets are hidden before the message is cut, which could leave a part of one. */
+const statusShape = (hide: (text: string) => string) =>
+  is.object({
+    state: is.oneOf("running", "done", "failed", "unknown"),
+    message: (value, path) => line(1_000)(hide(is.string()(value, path)), path),
+    progress: is.optional(is.object({ done: is.integer(0, 1e15), total: is.integer(0, 1e15) })),
+    cursor: is.optional(is.string(1_000)),
+  });
 
 export function openEffect(hosted: Hosted, change: EffectChange, effectKey: EffectKey): Effect | null {
   const found = [...changesOf(hosted.host)].find(([key]) => hosted.host.effectName(key) === change.effect);
   if (found === undefined) return null;
   const [key, verb] = found;
   const server = serverFor(hosted, change);
-  const call = <T>(name: string, timeoutMs: number, work: (context: ChangeContext) => Promise<T>, on = server) =>
-    callOnServer({ ...hosted, server: on }, { what: `${key}.${name}`, timeoutMs }, (context) =>
+  const call = <T>(name: string, timeoutMs: number, work: (context: ChangeContext) => Promise<T>) =>
+    callOnServer({ ...hosted, server }, { what: `${key}.${name}`, timeoutMs }, (context) =>
       work({ ...context, ...copyApproved(change, effectKey) }),
     );
 
   const verify: Verify = async (cursor, learned) => {
-    const ask = async (context: ChangeContext) =>
-      readResult(statusShape, await verb.verify?.({ ...context, cursor, learned: structuredClone(learned ?? null) }));
     const secrets = secretsIn(learned);
-    const result = await call("verify", timeoutsMs.verify, ask, secrets.length > 0 ? forSecrets(server) : server);
-    return { ...result, message: hideSecrets(result.message, secrets) };
+    const hide = (text: string): string => hideSecrets(text, secrets);
+    const ask = async (context: ServerContext) => {
+      const given = {
+        ...context,
+        ...copyApproved(change, effectKey),
+        cursor,
+        learned: structuredClone(learned ?? null),
+      };
+      return readResult(statusShape(hide), await verb.verify?.(given));
+    };
+
+    const on = { ...hosted, server: secrets.length > 0 ? forSecrets(server) : server };
+    const result = await callOnServer(on, { what: `${key}.verify`, timeoutMs: timeoutsMs.verify, hide }, ask);
+    return isRefusal(result) ? { ...result, message: hide(result.message) } : result;
   };
 
   return {
@@ -84,7 +96,7 @@ function sendOutcome(result: ApplyResult | Refusal, writes: Writes): SendOutcome
   return isCertain ? { kind: "refused", refusal: result } : { kind: "unknown", says: result.message };
 }
 
-type Status = ReturnType<typeof statusShape>;
+type Status = ReturnType<ReturnType<typeof statusShape>>;
 type Verify = (cursor: string | undefined, learned: JsonObject | undefined) => Promise<Status | Refusal>;
 
 /** The first poll is early, because most changes show at once. */

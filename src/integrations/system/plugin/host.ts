@@ -7,7 +7,7 @@ import type { Refusal } from "../../../core/refusal.ts";
 import type { Params } from "../../../core/verbs/params.ts";
 import type { Change, Plugin, ServerContext, Settings } from "../../../plugin/index.ts";
 import type { JsonApi } from "../../https/json.ts";
-import { callPlugin } from "./call.ts";
+import { callPlugin, type PluginCall } from "./call.ts";
 import { httpReader } from "./http.ts";
 import type { Connection } from "./http-request.ts";
 
@@ -64,7 +64,7 @@ export function connect({ host, server }: Hosted, signal: AbortSignal): Connecti
 
 export function callOnServer<T>(
   { host, server }: Hosted,
-  call: { readonly what: string; readonly timeoutMs: number },
+  call: Omit<PluginCall, "plugin"> & { readonly timeoutMs: number },
   work: (context: ServerContext) => Promise<T>,
 ): Promise<T | Refusal> {
   const { api } = server;
