@@ -5,7 +5,7 @@ import type { SignInOffer } from "../../core/ports/identity.ts";
 import { describeRecording, recordingVerb, type WatchableRecording } from "../../core/records/recording.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
+import { withCodeSpans } from "../../core/verbs/command-text.ts";
 import { parsedWord } from "../../core/verbs/params.ts";
 import { readShellId } from "../../features/shells/model/recordings.ts";
 
@@ -43,7 +43,7 @@ export const recording = defineRead({
     return isRefusal(offer) ? offer : { found, offer };
   },
   answer({ found, offer }, { shell }): Message {
-    const lines = describeRecording(found).map((line): Piece => ({ kind: "small", text: sentence(line) }));
+    const lines = describeRecording(found).map((line): Piece => ({ kind: "small", text: withCodeSpans(line) }));
     return message(`The recording of ${shell}`, [nextStep(shell, offer), ...lines]);
   },
 });

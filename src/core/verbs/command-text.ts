@@ -9,6 +9,13 @@ export function sentence(text: string): Text {
   return text.split(/`(\/ops [^`\n]+)`/u).map((piece, index) => (index % 2 === 0 ? piece : code(piece)));
 }
 
+/** Like `sentence`, but all that is in backticks becomes a code span. */
+export const withCodeSpans = (text: string): Text =>
+  text
+    .split(/`([^`\n]+)`/)
+    .map((part, index) => (index % 2 === 0 ? part : code(part)))
+    .filter((span) => span !== "");
+
 /** The commands that a sentence tells people to type, without `/ops`. */
 export function findCommands(text: string): readonly string[] {
   return [...text.matchAll(markedCommand)].flatMap(([, command]) => (command === undefined ? [] : [command]));

@@ -163,7 +163,10 @@ test("watching a recording", async (t) => {
     const bens = await visit(stage.browser(), stage.keys.ben);
     takeSlackAway(slack);
 
-    const asked = await bens.press(await bens.type(`recording ${whole}`), "Download");
+    const answer = await bens.type(`recording ${whole}`);
+    assert.match(answer.html, /<code>sha256sum .*<code>asciinema play /s);
+
+    const asked = await bens.press(answer, "Download");
     assert.ok(isConfirmation(asked), asked.text);
     assert.doesNotMatch(asked.text, /with a passkey/);
     stage.signsInAs("ben");

@@ -1,7 +1,8 @@
 // Turns the answer of a plugin's read into a message. It can hold no button, mention or markup.
 import { foldParts } from "../../../core/messages/folded.ts";
-import { code, type Message, message, type Piece, type Text } from "../../../core/messages/message.ts";
+import { type Message, message, type Piece } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
+import { withCodeSpans } from "../../../core/verbs/command-text.ts";
 import { line, lines } from "./results.ts";
 import * as is from "./shapes.ts";
 
@@ -25,12 +26,6 @@ const table: is.Shape<readonly Piece[]> = (value, path) => {
   if (uneven >= 0) return is.mustBe(`${path}.rows[${uneven}]`, "a list with one cell for each column");
   return rows.length === 0 ? [] : [phoneTable({ columns, rows, ...(caption && { caption }) }, { verdict: keyColumns })];
 };
-
-const withCodeSpans = (text: string): Text =>
-  text
-    .split(/`([^`\n]+)`/)
-    .map((part, index) => (index % 2 === 0 ? part : code(part)))
-    .filter((span) => span !== "");
 
 const block: is.Shape<readonly Piece[]> = (value, path) => {
   const kind = is.oneOf("text", "note", "code", "log", "table")(is.fieldOf(value, "kind"), `${path}.kind`);
