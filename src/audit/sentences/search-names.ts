@@ -50,7 +50,7 @@ export const resultKeywords: readonly string[] = [
   "refused",
 ].toSorted();
 
-/** Collects, in lower case, the people, verbs, clusters, namespaces, objects, roles, settings, tickets and results. */
+/** Collects, in lower case, the people, verbs, clusters, namespaces, objects, roles, settings, shells, tickets and results. */
 export function collectNames(records: readonly AuditRecord[]): ReadonlySet<string> {
   const found = new Set<string>();
   const add = (name: string) => {
@@ -59,7 +59,7 @@ export function collectNames(records: readonly AuditRecord[]): ReadonlySet<strin
   for (const record of records) {
     const { actor, details } = record;
     if (actor !== null) for (const name of [actor.userId, actor.name, ...actor.name.split(" ")]) add(name);
-    for (const key of ["userId", "holder", "from", "to", "role", "setting", "item", "freeze", "campaign"])
+    for (const key of ["userId", "holder", "from", "to", "role", "setting", "item", "freeze", "campaign", "shell"])
       add(textAt(details, key));
     for (const key of ["objects", "risks", "groups"])
       for (const item of listAt(details, key))

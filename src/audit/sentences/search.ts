@@ -118,8 +118,8 @@ class Search {
     for (const record of records.toReversed()) {
       const { request } = record;
       const all = byRequest.get(request) ?? [record];
-      if (this.#terms.codes.length > 0)
-        this.#addIfMatching(record, [record, ...(request === null ? [] : all.slice(0, 1))], all);
+      const isOwnRow = this.#terms.codes.length > 0 || this.#isOfNamedShell(record);
+      if (isOwnRow) this.#addIfMatching(record, [record, ...(request === null ? [] : all.slice(0, 1))], all);
       else if (request === null) {
         if (isActivity(record)) this.#addIfMatching(record, all);
       } else if (!this.#seenRequests.has(request)) {
@@ -127,6 +127,12 @@ class Search {
         this.#addIfMatching(all[0] ?? record, all);
       }
     }
+  }
+
+  /** A shell's records belong to its grant, whose row says nothing about them. */
+  #isOfNamedShell({ details }: AuditRecord): boolean {
+    const shell = textAt(details, "shell");
+    return shell !== "" && this.#terms.names.some((name) => name.toLowerCase() === shell);
   }
 
   /** `all` are the records of the whole request. */
