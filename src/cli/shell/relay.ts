@@ -16,6 +16,7 @@ export interface RelayEnd {
   /** null if the connection ended without a last message. */
   readonly last: LastMessage | null;
   readonly wasOpen: boolean;
+  readonly wasCodeShown?: boolean;
 }
 
 export interface RelayOptions extends TypedLine {
@@ -33,6 +34,7 @@ export async function relay(connection: Connection, terminal: Terminal, options:
   const send = (message: TerminalMessage): void => webSocket.send(JSON.stringify(message));
   const resize = (): void => send({ type: "resize", size: readSize(terminal) });
   const hangUp = (): void => end(null);
+  let wasCodeShown = false;
   let stopInput = null as (() => void) | null;
 
   const onText = (text: string): void => {
@@ -42,6 +44,9 @@ export async function relay(connection: Connection, terminal: Terminal, options:
     if (message.type === "opened") {
       say(terminal, message.text);
       stopInput ??= forwardInput(terminal, webSocket);
+    } else if (message.type === "code") {
+      wasCodeShown = true;
+      options.onWaiting(message.text);
     } else if (message.type !== "notice") end(message);
     else if (stopInput === null) options.onWaiting(message.text);
     else say(terminal, message.text);
@@ -61,7 +66,7 @@ export async function relay(connection: Connection, terminal: Terminal, options:
     if (options.signal.aborted) return { last: null, wasOpen: false };
     send({ type: "open", words: options.words, context: options.context, size: readSize(terminal) });
     webSocket.resume();
-    return { last: await ended, wasOpen: stopInput !== null };
+    return { last: await ended, wasOpen: stopInput !== null, wasCodeShown };
   } finally {
     clearInterval(pings);
     options.signal.removeEventListener("abort", hangUp);

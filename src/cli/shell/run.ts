@@ -86,6 +86,10 @@ function report(terminal: Terminal, end: RelayEnd, stop: AbortSignal): number {
   return isCut ? shellExitCodes.cut : shellExitCodes.notOpened;
 }
 
-function describe({ last }: RelayEnd): string {
-  return last !== null && "text" in last ? last.text : "The connection to the bot was lost.";
+function describe({ last, wasOpen, wasCodeShown }: RelayEnd): string {
+  if (last !== null && "text" in last) return last.text;
+
+  // The bot may have died between sending the command and saying so.
+  const doubt = wasCodeShown && !wasOpen ? " If you typed the code, the command may have run." : "";
+  return `The connection to the bot was lost.${doubt}`;
 }

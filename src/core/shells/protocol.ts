@@ -28,6 +28,8 @@ export type TerminalMessage =
 
 export type BotMessage =
   | { readonly type: "notice"; readonly text: string }
+  /** From now on the command may be sent at any moment. */
+  | { readonly type: "code"; readonly text: string }
   /** Input counts from now on. */
   | { readonly type: "opened"; readonly text: string }
   | LastMessage;
@@ -64,7 +66,7 @@ export function readBotMessage(text: string): BotMessage | null {
     return exitCode === null ? null : { type, exitCode };
   }
 
-  const withText = (["notice", "opened", "refused", "cut", "retry"] as const).find((known) => known === type);
+  const withText = (["notice", "code", "opened", "refused", "cut", "retry"] as const).find((known) => known === type);
   return withText === undefined ? null : { type: withText, text: textAt(message, "text") };
 }
 

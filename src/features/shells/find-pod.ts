@@ -9,6 +9,7 @@ import type { Place } from "../../core/policy/policy.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { ShellTarget } from "../../core/records/shell.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import { resolveTarget } from "../../dispatch/api/arguments.ts";
 import { mayShow } from "../../dispatch/api/reads.ts";
 import type { Deps } from "../../dispatch/deps.ts";
@@ -42,10 +43,33 @@ export async function findPod(commandDeps: CommandDeps, holder: Person, line: Sh
     context: { objects: [], cluster: null, namespace: null, mayShow: (target) => mayShow(deps, holder, target) },
     commandWith: (target) => `describe ${target}`,
   });
-  if (isRefusal(found)) return found;
+  if (isRefusal(found))
+    return found.code === "cluster-forbids" ? ((await checkNamespaceExists(deps, holder, line)) ?? found) : found;
 
   if (found.kind === "object" && mayShow(deps, holder, found)) return readPod(commandDeps, holder, found.object, line);
   return refuse("no-such-target", `“${line.target}” is no pod or workload that you may see.`, "See `/ops status`");
+}
+
+/** A cluster forbids a namespace that does not exist like any other. Only a person who may list them learns which it is. */
+async function checkNamespaceExists(deps: Deps, holder: Person, line: ShellLine): Promise<Refusal | null> {
+  const { namespace } = line;
+  if (namespace === null) return null;
+
+  const clusters = asHolder(deps, holder);
+  const searched = line.cluster === null ? clusters.all().map(({ name }) => name) : [line.cluster];
+  const shown = new Set<string>();
+  for (const cluster of searched) {
+    const view = clusters.get(cluster);
+    const mayList = await view?.mayRead({ group: "", resource: "namespaces", verb: "list", namespace: null });
+    const names = mayList === true ? await view?.namespaces() : undefined;
+    if (names === undefined || isRefusal(names) || names.includes(namespace)) return null;
+
+    for (const name of nearest(namespace, names))
+      if (mayShow(deps, holder, { kind: "namespace", cluster, namespace: name })) shown.add(`-n ${name}`);
+  }
+
+  const hint = shown.size > 0 ? `Did you mean ${[...shown].join(" or ")}?` : "List them: `/ops get namespaces`";
+  return refuse("no-such-namespace", `There is no namespace “${namespace}” in ${searched.join(", ")}.`, hint);
 }
 
 /** Refuses the bot's own pods. */

@@ -75,7 +75,7 @@ export class Session {
     return this.signal.aborted;
   }
 
-  say(text: string, type: "notice" | "opened" = "notice"): void {
+  say(text: string, type: "notice" | "code" | "opened" = "notice"): void {
     if (!this.isOver()) this.connection.send({ type, text: this.#forTerminal(text) });
   }
 

@@ -39,7 +39,7 @@ export async function waitForCode(session: Session, holder: Person, granted: Gra
 
   session.stored = { shell, pod, grant: held.grant };
   service.poll.leased.set(id, shell.holder.userId);
-  session.say(codeNotice(session, pod.target, code.text));
+  session.say(codeNotice(session, pod.target, code.text), "code");
 
   await Promise.race([session.confirmation.promise, session.ended]);
   return session.isOver() ? null : session.stored;

@@ -9,6 +9,7 @@ import { loginShell } from "../../../src/commands/people/login-shell.ts";
 import { shellPath, shellProtocol } from "../../../src/core/shells/protocol.ts";
 import { confirmCode } from "../../../src/features/shells/code.ts";
 import { maxConnections } from "../../../src/features/shells/endpoint.ts";
+import { startFaultProxy } from "../../support/fault-proxy.ts";
 import { errorsOf, holdDuring } from "../../support/scenario-steps.ts";
 import { cartShell, startShellEnv, startShellTerminal, until } from "../../support/shell-terminal.ts";
 import { ana, chloe } from "../../support/test-env.ts";
@@ -72,6 +73,9 @@ test("a shell", async (t) => {
     assert.deepEqual({ ...(await ended(shell.id)), at: 0 }, { at: 0, cause: "exited", exitCode: 3 });
     const [{ request, actor, details }] = await audited("shell.opened");
     assert.deepEqual([request, actor.userId, details.shell, details.command], [grant, ana, shell.id, "sh"]);
+    const found = await say(`audit ${shell.id}`);
+    assert.match(found, new RegExp(`opened \\s*the recorded shell ${shell.id}`));
+    assert.match(found, /ended:\s+its command exited/);
   });
 
   await t.test("says what it takes from the current context, and repeats no credential of it", async () => {
@@ -85,8 +89,25 @@ test("a shell", async (t) => {
     const token = `ghp_${"a1B2".repeat(9)}`;
     const elsewhere = inContext({ name: token, namespace: token });
     assert.equal(await elsewhere.exitCode, 125);
-    assert.match(elsewhere.said(), /^The bot has no cluster named .*no permission/s);
+    assert.match(elsewhere.said(), /^The bot has no cluster named .*no namespace/s);
     assert.doesNotMatch(elsewhere.said(), /a1B2a1B2/);
+  });
+
+  await t.test("names a mistyped namespace", async () => {
+    const terminal = start("kubectl exec -it cart-0 -n shpo -- sh");
+    assert.equal(await terminal.exitCode, 125);
+    assert.match(terminal.said(), /There is no namespace “shpo” in production\.\nDid you mean -n shop\?/);
+  });
+
+  await t.test("says that the command may have run if the connection is lost after its code", async () => {
+    const proxy = await startFaultProxy({ port: Number(new URL(testEnv.baseUrl).port) });
+    const terminal = start(cartShell, { COUNTERSIGN_URL: `http://127.0.0.1:${proxy.port}` });
+    await terminal.code();
+    await proxy.stop();
+
+    await terminal.says(/Connecting again/);
+    assert.match(terminal.said(), /was lost\. If you typed the code, the command may have run/);
+    await leave(terminal);
   });
 
   await t.test("holds the pod back while the screen takes nothing, and loses no byte", async () => {
