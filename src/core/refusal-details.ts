@@ -65,6 +65,8 @@ type ReplyDetail =
   | { readonly kind: "statement"; readonly subject: string; readonly predicate: string }
   /** The message ends with the advice to request a grant. This is the rest, for a caller that fills in the grant. */
   | { readonly kind: "bare-message"; readonly message: string }
+  /** For the cause `open-proposals`: the requests that wait. */
+  | { readonly kind: "waiting"; readonly requests: readonly string[] }
   /** For `proof-required`. `diff` is that of a change. */
   | { readonly kind: "proof"; readonly demands: ProofDemands; readonly diff: string | null }
   /** The hint says to sign in again. */

@@ -74,6 +74,14 @@ test("the answer of a command in a pod is its whole output, and its failure exit
   assert.deepEqual([failed.code, failed.out.endsWith("\nno key\n")], [5, true], failed.all);
 });
 
+test("the limit on waiting requests is worded for a terminal", async () => {
+  await testEnv.reconfigure((text) => text.replace("openProposals: 50", "openProposals: 1"));
+  const id = requestIn((await ops("scale shop/search 6 --no-wait")).out);
+  const { err } = await ops("scale shop/search 7 --no-wait");
+  assert.match(err, new RegExp(`^You have reached the limit of waiting requests from terminals and agents .1.: ${id}`));
+  assert.equal((await ops(["cancel", id])).code, 0);
+});
+
 test("a request that nobody approves in time exits with 4", async () => {
   const id = requestIn((await ops("scale shop/search 5 --no-wait")).out);
   await testEnv.stopBot();

@@ -166,7 +166,7 @@ test("files that can't be meant are refused before anything is sent", async () =
     [`${folder}/latin.yaml`, /not UTF-8/],
     [`${folder}/huge.yaml`, /more than 50000000 bytes/],
     [`${folder}/none`, /has no manifest/],
-    [`${folder}/missing.yaml`, /ENOENT/],
+    [`${folder}/missing.yaml`, /missing\.yaml does not exist/],
   ] as const;
   for (const [files, why] of cases) {
     const { out } = await ops(`kubectl apply --json -f ${files}`);

@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { LOGIN_CLIENT } from "../../demo/sign-in/section.ts";
 import { textAt } from "../../src/core/json/json.ts";
+import { hourMs } from "../../src/core/time/duration.ts";
+import { plainTime } from "../../src/core/time/plain-time.ts";
 import { sharedAgentTestEnv } from "../support/agents.ts";
 import { approve, cardOf, messageText, requestIn, saysOf, sendCommand } from "../support/chat.ts";
 import { callTool } from "../support/mcp.ts";
@@ -54,6 +56,7 @@ test("a change prints its plan and each vote, and exits with 0 when it is done",
   const { code, out, err } = await running.result;
   assert.deepEqual([code, err], [0, ""]);
   assert.match(out, new RegExp(`ben approved\\.\\n[\\s\\S]*${id} done: `, "i"));
+  assert.doesNotMatch(out, /approved; |being written|PATCH/);
 });
 
 test("Guarantee (agents): A terminal exits with 0 only for a change that is done", async () => {
@@ -65,7 +68,16 @@ test("Guarantee (agents): A terminal exits with 0 only for a change that is done
     [3, "denied", "not now"],
   );
   assert.match(err, /ben denied: “not now”/i);
-  assert.match((await ops("scale two 3")).all, /turned down within the last hour[\s\S]* denied: /);
+  const [first] = JSON.parse(out).requests;
+  const until = plainTime(Date.parse(first.ended_at) + hourMs);
+  assert.match(
+    (await ops("scale two 3")).all,
+    new RegExp(`${first.id} denied by ben\\n.*nobody was asked again\\. Until ${until},.*\\n.*Slack.*\\n$`, "i"),
+  );
+  const typed = requestIn(await sendCommand(testEnv, ana, "scale two 3"));
+  assert.notEqual(typed, first.id);
+  await cardOf(testEnv, typed);
+  await sendCommand(testEnv, ana, `cancel ${typed}`);
 
   const id = requestIn((await ops("scale two 4 --no-wait")).out);
   assert.equal((await ops(["request", id])).code, 8);
@@ -73,6 +85,8 @@ test("Guarantee (agents): A terminal exits with 0 only for a change that is done
   await waiting.shows(/Waiting for/);
   await sendCommand(testEnv, ana, `cancel ${id}`);
   assert.equal((await waiting.result).code, 7);
+  for (const repeat of ["second", "third"])
+    assert.match((await ops("scale two 4 --no-wait")).err, new RegExp(`^${id} cancelled by .*\\n.*nobody`), repeat);
 
   const others = await Promise.all(["scale two 1", "scale nowhere 1", "--json"].map((line) => ops(line)));
   assert.deepEqual(
@@ -130,6 +144,10 @@ test("each word reaches the bot as the shell passed it, or is refused", async ()
 
 test("reads answer, and of get only kubectl's text is the output", async () => {
   assert.match((await ops("status shop/checkout")).out, /checkout/);
+  const status = await ops("status");
+  assert.notEqual(status.err, "");
+  assert.equal(status.all, status.out + status.err);
+  assert.match((await ops("kubectl get pods", withContext("production", "shop"))).all, /^From your kubeconfig/);
   const names = await ops("kubectl get deploy -n shop -o name");
   assert.deepEqual(
     [names.code, names.out.split("\n").filter((line) => !line.startsWith("deployment.apps/"))],
@@ -148,6 +166,8 @@ test("reads answer, and of get only kubectl's text is the output", async () => {
 
 test("a hint names countersign ops where that works, and Slack where it is needed", async () => {
   assert.match((await ops("restart shop/chekout")).err, /`countersign ops restart \S*checkout`/);
+  for (const line of ["rolback checkout", "rollback shop/chekout"])
+    assert.match((await ops(`${line} because it crashes`)).err, /`countersign ops rollback \S+ because it crashes`/);
   assert.match(
     (await ops("halt because why not")).err,
     /does not work from a terminal[\s\S]*`\/ops halt because why not`/,

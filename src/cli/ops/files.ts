@@ -44,12 +44,11 @@ export async function readBytes(path: string, terminal: Terminal, limit = maxByt
 
 const nameOf = (path: string): string => (path === "-" ? "The standard input" : path);
 
-const refuseUnreadable = (path: string, error: unknown): Refusal =>
-  refuse(
-    "unreadable-file",
-    `${nameOf(path)} can't be read (${(error as NodeJS.ErrnoException).code}).`,
-    "Check its name and its mode.",
-  );
+function refuseUnreadable(path: string, error: unknown): Refusal {
+  const { code } = error as NodeJS.ErrnoException;
+  if (code === "ENOENT") return refuse("unreadable-file", `${nameOf(path)} does not exist.`, "Check its name.");
+  return refuse("unreadable-file", `${nameOf(path)} can't be read (${code}).`, "Check its name and its mode.");
+}
 
 export async function readSource(path: string, terminal: Terminal): Promise<Source | Refusal> {
   const bytes = await readBytes(path, terminal);

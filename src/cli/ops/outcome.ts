@@ -27,6 +27,8 @@ export interface Outcome {
   readonly code?: string;
   /** The text of a read, or a command's output. */
   readonly answer?: string;
+  /** Notes that follow the answer. */
+  readonly footer?: readonly string[];
   /** In their order, as last seen. A manifest in two stages has two. */
   readonly plans?: readonly TerminalPlan[];
 }
@@ -57,8 +59,10 @@ export function planOutcome(plans: readonly TerminalPlan[], last: TerminalPlan):
     const message = `${id} applied only the first part of the manifest. The rest could not be requested.`;
     return { kind: "failed", message, hint: "The card's thread in Slack says why.", plans };
   }
+
+  const message = last.namesState ? `${id} ${says}` : `${id} ${state}: ${says}`;
   // A newer bot may have a state that this program does not know.
-  return { kind: endings[state] ?? "unknown", message: `${id} ${state}: ${says}`, plans };
+  return { kind: endings[state] ?? "unknown", message, plans };
 }
 
 /** Every field is always there. */

@@ -1,8 +1,10 @@
 // Runs one line of `countersign ops`: reads its local files, sends it, and follows its request.
 
-import type { PlanAnswer } from "../../core/ports/terminal.ts";
+import type { PlanAnswer, TerminalPlan } from "../../core/ports/terminal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
+import { hourMs } from "../../core/time/duration.ts";
+import { plainTime } from "../../core/time/plain-time.ts";
 import { loadCredentials } from "../agent/credentials.ts";
 import { isUsageError, UsageError } from "../args.ts";
 import { isShellLine } from "../shell/index.ts";
@@ -69,15 +71,24 @@ async function sendPrepared(session: Session, line: Prepared): Promise<Outcome> 
   if (!isTaken) return withKept(refusedOutcome(answer));
 
   for (const note of answer.notes) screen.note(note);
-  return answer.kind === "text" ? { kind: "answered", message: "", answer: answer.text } : followNew(session, answer);
+  if (answer.kind === "plan") return followNew(session, answer);
+  return { kind: "answered", message: "", answer: answer.text, footer: answer.footer };
 }
 
 async function followNew(session: Session, { plan, isJoined }: PlanAnswer): Promise<Outcome> {
-  if (isJoined && plan.isOver)
-    session.screen.note("The same change was turned down within the last hour, so nobody is asked again.");
-  else if (isJoined) session.screen.note("The same change is requested already. This follows that request.");
+  if (isJoined && (plan.state === "denied" || plan.state === "cancelled"))
+    return { ...(await follow(session, plan, "joined")), hint: turnedDownHint(plan) };
 
+  if (isJoined) session.screen.note("The same change is requested already. This follows that request.");
   return withOutput(session, await follow(session, plan, isJoined ? "joined" : "own"));
+}
+
+function turnedDownHint({ endedAt, createdAt }: TerminalPlan): string {
+  const until = plainTime((endedAt ?? createdAt) + hourMs);
+  return [
+    `That was an earlier request, and nobody was asked again. Until ${until}, the same change from a terminal gets this answer.`,
+    "Typing it in Slack makes a new request.",
+  ].join("\n");
 }
 
 /** Prints what a command in a pod wrote, if a rule lets this client read it. */
@@ -90,7 +101,7 @@ async function withOutput(session: Session, outcome: Outcome): Promise<Outcome> 
     return { ...outcome, hint: `Its output is in Slack. ${"message" in answer ? answer.message : ""}` };
 
   for (const note of answer.notes) session.screen.note(note);
-  return { ...outcome, answer: answer.text };
+  return { ...outcome, answer: answer.text, footer: answer.footer };
 }
 
 async function runOnRequest(session: Session, verb: string, [id, ...others]: readonly string[]): Promise<Outcome> {

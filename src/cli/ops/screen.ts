@@ -25,9 +25,13 @@ export function openScreen({ out, err }: Terminal, format: "text" | "json"): Scr
       print(err, text);
     },
     finish(outcome) {
+      const { footer = [] } = outcome;
+      notes.push(...footer);
+
       // JSON's own escapes are not enough: `jq -r` would print the characters.
       if (format === "json") out(`${JSON.stringify(toDocument(outcome, notes), escapeStrings, 2)}\n`);
       else print(out, outcome.answer);
+      print(err, footer.join("\n"));
 
       const write = outcome.kind === "done" && format === "text" ? out : err;
       print(write, outcome.message);

@@ -63,6 +63,10 @@ export interface PlanView {
   readonly title: string;
   /** The plan's status: what it waits for, how it ended, or what was read back. */
   readonly says: string;
+  /** For a person, where `says` is a fragment such as the call that is being sent. */
+  readonly plainSays?: string;
+  /** `says` begins with the state, as in "denied by ben". */
+  readonly namesState?: boolean;
   readonly agent: Agent;
   /** Redacted as in Slack. */
   readonly diff: string;

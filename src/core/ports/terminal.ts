@@ -33,7 +33,7 @@ export interface TerminalMethods {
   readonly "countersign/withdraw": { readonly id: string; readonly reason: string | null };
 }
 
-export interface TerminalPlan extends Omit<PlanView, "agent"> {
+export interface TerminalPlan extends Omit<PlanView, "agent" | "plainSays"> {
   /** Its page in the browser, or null if the web page is off. */
   readonly page: string | null;
 }
@@ -61,7 +61,14 @@ export interface RefusedAnswer {
 export type TerminalAnswer =
   | PlanAnswer
   | RefusedAnswer
-  | { readonly kind: "text"; readonly text: string; readonly notes: readonly string[] }
+  | {
+      readonly kind: "text";
+      readonly text: string;
+      /** How the line was read. They go before the text. */
+      readonly notes: readonly string[];
+      /** The answer's own notes, which go after it. */
+      readonly footer: readonly string[];
+    }
   | {
       readonly kind: "object";
       readonly cluster: string;

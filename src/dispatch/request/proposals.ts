@@ -9,7 +9,7 @@ import {
   proposalsKey,
 } from "../../core/records/agent.ts";
 import type { Request } from "../../core/records/request.ts";
-import { isRefusal, type Refusal, refuse, withCause } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withCause, withDetail } from "../../core/refusal.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
 import { buildCard } from "./messages.ts";
@@ -102,7 +102,7 @@ function withRepeatCounted(first: Request, key: ProposalKey | null): Request | R
       `This change was proposed with ${maxKeys} keys already, as ${first.id}.`,
       "Don't propose it again. Wait for it with get_plan.",
     );
-  const proposed = { count: count + 1, keys: key === null ? keys : [...keys, key] };
+  const proposed = { ...first.proposed, count: count + 1, keys: key === null ? keys : [...keys, key] };
   return { ...first, revision: first.revision + 1, proposed };
 }
 
@@ -116,7 +116,7 @@ async function checkProposalLimits(requests: RequestReads, next: Request, limits
       `The agents of ${name} have reached their limit of waiting proposals (${limits.openProposals}): ${open.map(({ id }) => id).join(", ")}.`,
       "Wait for one with get_plan, or withdraw one with withdraw_plan.",
     );
-    return withCause("open-proposals", refusal);
+    return withDetail({ kind: "waiting", requests: open.map(({ id }) => id) }, withCause("open-proposals", refusal));
   }
   const last = await requests.list({ object, limit: limits.proposalsPerHour });
   const freeAt = (last[limits.proposalsPerHour - 1]?.createdAt ?? 0) + hourMs;

@@ -12,7 +12,14 @@ import type { PlanView, Wait } from "../../core/ports/agents.ts";
 import type { Agent } from "../../core/records/agent.ts";
 import { isHttpCall } from "../../core/records/http-call.ts";
 import { findRunbookChange, planRemarks } from "../../core/records/plan.ts";
-import { activeVotes, awaitsFollowUp, isOver, type Request } from "../../core/records/request.ts";
+import {
+  activeVotes,
+  awaitsFollowUp,
+  isOver,
+  namesState,
+  type Request,
+  stateDetail,
+} from "../../core/records/request.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
@@ -104,6 +111,7 @@ async function buildPlanView({ deps }: CommandDeps, person: Person, { request, a
   const more = [halted, await verdictTextFor(deps, request, person)].flatMap((note) =>
     note === null ? [] : [` ${note}`],
   );
+  const rest = plainText(plannedStartText(request)) + more.join("");
   return {
     id,
     version,
@@ -120,7 +128,9 @@ async function buildPlanView({ deps }: CommandDeps, person: Person, { request, a
     ...(request.alreadyDone && { isAlreadyDone: true }),
     reach: verificationReach(request),
     nextPlan: request.followUpId ?? null,
-    says: message + plainText(plannedStartText(request)) + more.join(""),
+    says: message + rest,
+    ...(saysOnlyState(request) && { plainSays: `It ${formatState(request)}.${rest}` }),
+    namesState: namesState(request),
     diff: diffAttachment(plan, id)[0]?.text ?? "",
     notes: planRemarks(plan),
     risks: plan.risks.map(({ kind, level, says, isKnown }) => ({
@@ -135,6 +145,14 @@ async function buildPlanView({ deps }: CommandDeps, person: Person, { request, a
     timesProposed: request.proposed?.count ?? 1,
     link: deps.linkTo(request.card, request.id),
   };
+}
+
+/** It waits to start, or only repeats its last step. A hold, or a wait during a step, says more. */
+function saysOnlyState(request: Request): boolean {
+  if (request.state === "approved") return stateDetail(request) === "";
+
+  const steps = request.execution?.steps ?? [];
+  return request.state === "executing" && (steps.length === 0 || steps.some(({ says }) => says === request.says));
 }
 
 const hasEnded = (request: Request): boolean => isOver(request) && !awaitsFollowUp(request);

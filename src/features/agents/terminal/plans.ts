@@ -49,13 +49,13 @@ export async function withdrawPlan(
   return isRefusal(plan) ? plan : planAnswer(commandDeps.deps, plan);
 }
 
-function planAnswer(deps: Deps, { agent: _, ...view }: PlanView): PlanAnswer {
+function planAnswer(deps: Deps, { agent: _, plainSays, ...view }: PlanView): PlanAnswer {
   const { web } = deps.config;
   const sentence = (text: string): string => forTerminal(deps, redact(text));
   const plan = {
     ...view,
     title: redact(view.title),
-    says: sentence(view.says),
+    says: sentence(plainSays ?? view.says),
     diff: redact(view.diff),
     notes: view.notes.map(sentence),
     risks: view.risks.map((risk) => ({ ...risk, says: redact(risk.says) })),

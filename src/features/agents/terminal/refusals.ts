@@ -1,10 +1,12 @@
 // Words a refusal for a person at a terminal. The usual hints for agents name MCP's tools.
 
 import type { RefusedAnswer, TerminalLine } from "../../../core/ports/terminal.ts";
-import { detailOf, type Refusal, refuse } from "../../../core/refusal.ts";
+import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
+import { escapedText, replaceCommands } from "../../../core/verbs/command-text.ts";
 import type { Parsed } from "../../../dispatch/api/arguments.ts";
 import { wholeText } from "../../../language/parse/next-command.ts";
+import { parse } from "../../../language/parse/parse.ts";
 import { takesManifest } from "../run-command.ts";
 import { forTerminal, isForTerminal, type Spelling, spellCommand } from "./commands.ts";
 import { withoutEntities } from "./words.ts";
@@ -39,6 +41,20 @@ export function checkUsable(
   return refuse("bad-argument", `${action.name} takes no file here.`, "Leave -f out, or the names.");
 }
 
+/** A terminal sends the reason beside the words, so the correction of a mistyped word lacks it. */
+export function withReasonKept({ verbs }: Spelling, refusal: Refusal, reason: string | null): Refusal {
+  const isAboutWord = refusal.code.startsWith("no-such-") || refusal.code === "ambiguous-target";
+  if (!isAboutWord || reason === null || /[`\n]/.test(reason)) return refusal;
+
+  const withReason = (command: string): string => {
+    const longer = `${command} because ${reason}`;
+    const parsed = parse(escapedText(longer), verbs);
+    return !isRefusal(parsed) && parsed.action.kind === "change" && parsed.reason === reason ? longer : command;
+  };
+  const choices = (refusal.choices ?? []).map(({ label, command }) => ({ label, command: withReason(command) }));
+  return { ...refusal, ...refuse(refusal.code, refusal.message, replaceCommands(refusal.hint, withReason), choices) };
+}
+
 export function refusedAnswer(deps: Spelling, refusal: Refusal): RefusedAnswer {
   const { code, cause, choices = [] } = refusal;
   const hint = forTerminal(deps, redact(terminalHint(refusal) ?? refusal.hint));
@@ -50,11 +66,17 @@ export function refusedAnswer(deps: Spelling, refusal: Refusal): RefusedAnswer {
   return {
     kind: "refused",
     code,
-    message: [forTerminal(deps, redact(refusal.message)), excerpt].filter(Boolean).join("\n"),
+    message: [forTerminal(deps, redact(terminalMessage(refusal))), excerpt].filter(Boolean).join("\n"),
     hint: [hint, ...offers.map((offer) => `  ${offer}`)].filter(Boolean).join("\n"),
     isTemporary: code === "busy" && refusal.isRetryable === true,
     isUnchanged: code === "already-so" && cause !== "requested-by-other",
   };
+}
+
+function terminalMessage(refusal: Refusal): string {
+  const waiting = detailOf(refusal, "waiting")?.requests;
+  if (waiting === undefined) return refusal.message;
+  return `You have reached the limit of waiting requests from terminals and agents (${waiting.length}): ${waiting.join(", ")}.`;
 }
 
 function terminalHint({ code, cause, hint }: Refusal): string | null {

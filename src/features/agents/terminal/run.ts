@@ -18,7 +18,7 @@ import { helpText } from "./help.ts";
 import { type ReadLine, readLine } from "./line.ts";
 import { type Placed, placeLine } from "./place.ts";
 import { findByKey } from "./plans.ts";
-import { checkUsable } from "./refusals.ts";
+import { checkUsable, withReasonKept } from "./refusals.ts";
 import { renderAnswer } from "./render.ts";
 import type { Session } from "./session.ts";
 
@@ -27,7 +27,8 @@ type Prepared = ReadLine & Placed;
 export async function runLine(session: Session, line: TerminalLine): Promise<TerminalAnswer | Refusal> {
   const { commandDeps, person, call, attempts } = session;
   const { deps } = commandDeps;
-  if (line.words[0] === "help") return { kind: "text", text: helpText(deps, line.words.slice(1)), notes: [] };
+  if (line.words[0] === "help")
+    return { kind: "text", text: helpText(deps, line.words.slice(1)), notes: [], footer: [] };
 
   const prepared = await prepare(session, line);
   if (isRefusal(prepared)) return prepared;
@@ -35,9 +36,9 @@ export async function runLine(session: Session, line: TerminalLine): Promise<Ter
   const { command, parsed, manifest, withPlace, notes } = prepared;
   if (isRefusal(parsed) || parsed.action.kind === "read") {
     const message = await read(session, prepared);
-    if (isRefusal(message)) return message;
+    if (isRefusal(message)) return withReasonKept(deps, message, line.reason);
     const answer = renderAnswer(deps, message, isRefusal(parsed) ? null : parsed.action.name);
-    return { kind: "text", text: answer.text, notes: [...notes, ...answer.notes] };
+    return { kind: "text", text: answer.text, notes, footer: answer.notes };
   }
 
   const { reason, key } = line;
@@ -45,7 +46,7 @@ export async function runLine(session: Session, line: TerminalLine): Promise<Ter
     checkScope(call, "propose") ??
     (await propose(commandDeps, { person, attempts, withPlace }, { command, manifest, reason, key }));
   const answer = isRefusal(proposed) ? proposed : await findByKey(session, key);
-  return isRefusal(answer) ? answer : { ...answer, notes };
+  return isRefusal(answer) ? withReasonKept(deps, answer, reason) : { ...answer, notes };
 }
 
 /** For `edit`. The object is what `get -o json` shows this client. */
