@@ -147,6 +147,11 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./logs.ts")).measure,
   },
   {
+    name: "shell",
+    summary: "a key's echo and 100 MB of output in a recorded shell, against kubectl exec; twenty shells at once",
+    load: async () => (await import("./shell.ts")).measure,
+  },
+  {
     name: "sql-backfill",
     summary:
       "a million rows in batches through the whole bot, against the same batches in psql; the memory that they add",

@@ -36,6 +36,7 @@ export function startSandbox(
   programs: readonly string[],
   command: readonly string[],
   folders: Record<string, string> = {},
+  output: "inherit" | "pipe" = "inherit",
 ) {
   const folder = newFolder();
   const [bin, cache] = [join(folder, "bin"), cacheRoot(process.env)];
@@ -51,5 +52,5 @@ export function startSandbox(
   };
   const args = [supervisor, folder, "node", join(import.meta.dirname, "inside.ts"), ...command];
   // In a session of its own it outlives a signal to this process's group, and can clean up.
-  return { folder, child: spawn("bash", args, { env, stdio: ["pipe", "inherit", "inherit"], detached: true }) };
+  return { folder, child: spawn("bash", args, { env, stdio: ["pipe", output, "inherit"], detached: true }) };
 }

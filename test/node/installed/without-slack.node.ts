@@ -1,31 +1,14 @@
 // Takes Slack away and kills the bot, under enforcement. What was approved goes on, and two people roll back.
 import assert from "node:assert/strict";
-import { globSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { until } from "../../cluster/until.ts";
 import { takeSlackAway } from "../../support/slack-outage.ts";
 import { registry } from "../images.ts";
 import { startCompanyWithPage } from "../without-slack/company.ts";
+import { findBotProcess } from "./bot-process.ts";
 import { inPod } from "./company.ts";
 
 const minuteMs = 60_000;
-
-/** The node has a process namespace of its own, in which the bot is the only such process. */
-function killBot(): void {
-  const isBot = (file: string) => /^[^\0]*node\0.*cli\.js\0start\0/.test(readCommandLine(file));
-  const found = globSync("/proc/[0-9]*/cmdline").filter(isBot);
-  assert.equal(found.length, 1);
-  process.kill(Number(found[0].split("/")[2]), "SIGKILL");
-}
-
-function readCommandLine(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    // The process has ended since it was listed.
-    return "";
-  }
-}
 
 test("Guarantee (kubernetes): With Slack down and the bot killed, what was approved goes on, and two people roll back on the record", async (t) => {
   const company = await startCompanyWithPage(t);
@@ -45,7 +28,7 @@ test("Guarantee (kubernetes): With Slack down and the bot killed, what was appro
   const returnDue = Date.now() + 2 * minuteMs;
 
   const bringSlackBack = takeSlackAway(slack);
-  killBot();
+  process.kill(findBotProcess(), "SIGKILL");
   await eventually("the pod's end", minuteMs, async () => assert.equal(ingress.isReady(), false));
   await eventually("a ready pod", 2 * minuteMs, async () => assert.equal(ingress.isReady(), true));
 
