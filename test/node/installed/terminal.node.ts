@@ -1,7 +1,7 @@
 // Works from a real terminal, under enforcement: files, an editor, a loop, and shells that are recorded and cut.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { until } from "../../cluster/until.ts";
@@ -39,11 +39,18 @@ test("Guarantee (kubernetes): From a terminal, changes need approvals, and a she
     return (await terminal.shows(/recorded as (sh-\w{7})[\s\S]*\$$/))[1];
   }
 
+  /** The details of the audit log's entries with this code. */
+  async function logged(code: string) {
+    const file = `/var/lib/countersign/export-${Date.now()}.jsonl`;
+    await inBot(`audit export --out ${file}`);
+
+    const lines = readFileSync(`/proc/${findBotProcess()}/root${file}`, "utf8").trimEnd().split("\n");
+    const entries = lines.map((line) => JSON.parse(line));
+    return entries.filter((entry) => entry.code === code).map(({ details }) => details);
+  }
+
   async function endOf(shell: string) {
-    const find = async () => {
-      const lines = (await inBot("audit export | grep -F shell.ended || true")).split("\n");
-      return JSON.parse(lines.find((line) => line.includes(shell)) ?? "null")?.details;
-    };
+    const find = async () => (await logged("shell.ended")).find((details) => details.shell === shell);
     return until({ what: `the end of ${shell} in the audit log`, withinMs: 120_000, everyMs: 5_000 }, find);
   }
 
@@ -168,6 +175,8 @@ test("Guarantee (kubernetes): From a terminal, changes need approvals, and a she
 
   await t.test("the log verifies, and the webhook has admitted each shell once", async () => {
     await inBot("audit verify");
-    assert.equal((await inBot("audit export | grep -F stream.admitted | grep -c '\"shell\"'")).trim(), "2");
+    const shells = async (code: string) => (await logged(code)).flatMap(({ shell }) => shell ?? []);
+    assert.deepEqual(await shells("stream.admitted"), await shells("shell.opened"));
+    assert.ok((await shells("shell.opened")).includes(shell));
   });
 });
