@@ -2,12 +2,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import type { Message } from "../../demo/slack/records.ts";
 import { busyboxLayer, layerOf, pushImage } from "../../test/node/images.ts";
 import { findBotProcess } from "../../test/node/installed/bot-process.ts";
 import { checkoutManifest } from "../../test/node/installed/company.ts";
 import type { startCompanyWithTerminal } from "../../test/node/terminal/company.ts";
-import { requestIn } from "../../test/support/chat.ts";
-import { actionIdOf, ben } from "../../test/support/test-env.ts";
+import { requestIn, sendCommand } from "../../test/support/chat.ts";
+import { actionIdOf, ana, ben } from "../../test/support/test-env.ts";
 import { peakBytesOf } from "../processes.ts";
 import { median } from "../statistics.ts";
 import { startTimedTerminal, type TimedTerminal } from "./timed-terminal.ts";
@@ -27,12 +28,11 @@ const keysPerRound = 200;
 const votes = 8;
 const logBytes = 10_000_000;
 const exec = "exec -it deploy/logs -n shop -- sh";
-/** Busybox asks for the cursor's position after it. */
-const prompt = /\$ (.\[6n)?$/;
+const prompt = /\/ \$ /;
 
 export async function measureShells(company: Company): Promise<ShellRounds> {
   await startWorkload(company);
-  await company.change("grant recorded-shell in shop for 1h because we measure");
+  await company.change("grant me recorded-shell on shop for 1h because we measure");
 
   // First, so that no earlier load has made the process larger already.
   const twenty = await measureTwenty(company);
@@ -121,14 +121,15 @@ async function measureTwenty(company: Company): Promise<Pick<ShellRounds, "added
 }
 
 /** Each from its button to the answer to its form. */
-async function timeVotes({ slack, say, waitFor }: Company): Promise<readonly number[]> {
+async function timeVotes({ slack }: Company): Promise<readonly number[]> {
   const times: number[] = [];
 
   while (times.length < votes) {
-    const id = requestIn(await say("ana: restart checkout because we measure"));
-    await waitFor(/\[Review and approve\] \[Deny\] \[⋯/, 15_000);
-    const card = slack.messages("#approvals").findLast(({ text, threadTs }) => !threadTs && text.includes(id));
-    if (card === undefined) throw new Error(`${id} has no card`);
+    const id = requestIn(await sendCommand({ slack }, ana, "restart checkout because we measure"));
+    const isCard = ({ text, blocks }: Message) => text.includes(id) && JSON.stringify(blocks).includes("open-approve");
+    const card = await slack.waitUntil(() => slack.messages("#approvals").find(isCard), `the card of ${id}`, 15_000);
+    // By then the bot has finished with the request.
+    await pause(300);
 
     const startedAt = performance.now();
     await slack.as(ben).click({ channel: card.channel, ts: card.ts }, actionIdOf(card, "open-approve"));
@@ -138,7 +139,7 @@ async function timeVotes({ slack, say, waitFor }: Company): Promise<readonly num
 
     if (!outcome.ok) throw new Error(`the vote was not taken: ${JSON.stringify(outcome)}`);
     while (slack.modalsOf(ben).length > 0) await slack.as(ben).closeModal();
-    await say(`ana: cancel ${id}`);
+    await sendCommand({ slack }, ana, `cancel ${id}`);
   }
   return times;
 }
