@@ -24,6 +24,7 @@ const markers = {
   "redis-server": "redis-server",
   tini: "tini",
   "tinyproxy-bin": "tinyproxy",
+  tmux: "tmux",
   unzip: "unzip",
   zstd: "zstd",
 } as const;

@@ -122,7 +122,10 @@ export const ciTiers: readonly CiTier[] = [
   {
     name: "node",
     command: ["run", "test:node", "--"],
-    needs: { packages: ["chromium", "iproute2", "procps"], programs: [...clusterComponents, "kubelet", "helm"] },
+    needs: {
+      packages: ["asciinema", "chromium", "iproute2", "procps", "tmux"],
+      programs: [...clusterComponents, "kubelet", "helm"],
+    },
     usesPackage: true,
   },
   { name: "image", command: ["run", "test:image"], split: "none", needs: { packages: ["tini"] } },
