@@ -1,7 +1,7 @@
 // Benchmarks a recorded shell of the installed product against `kubectl exec`, on a real node.
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-import { buildProduct } from "../test/node/product.ts";
+import { buildWorkingTree } from "../test/node/product.ts";
 import { installPrograms } from "../test/node/programs.ts";
 import { checkMachine, startSandbox } from "../test/node/sandbox.ts";
 import { atMost, type Figure } from "./figure.ts";
@@ -13,7 +13,7 @@ export async function measure(): Promise<readonly Figure[]> {
   if (obstacle !== null) throw new Error(obstacle);
 
   const command = ["node", "bench/support/shell-on-node.ts"];
-  const { child } = startSandbox(await installPrograms(), command, await buildProduct(), "pipe");
+  const { child } = startSandbox(await installPrograms(), command, await buildWorkingTree(), "pipe");
   const [printed] = await Promise.all([text(child.stdout as NodeJS.ReadableStream), once(child, "exit")]);
 
   const rounds = /^rounds: (.*)$/m.exec(printed)?.[1];
@@ -21,7 +21,7 @@ export async function measure(): Promise<readonly Figure[]> {
   return toFigures(JSON.parse(rounds));
 }
 
-export function toFigures({ echoMs, outputMs, addedBytes, voteMs }: ShellRounds): readonly Figure[] {
+function toFigures({ echoMs, outputMs, addedBytes, voteMs }: ShellRounds): readonly Figure[] {
   const against = (name: string, { shell, kubectl }: ShellRounds["echoMs"], bound: number): Figure[] => [
     { name, value: median(shell), unit: "ms" },
     { name: `${name}.kubectl`, value: median(kubectl), unit: "ms" },

@@ -15,6 +15,13 @@ export async function buildProduct(): Promise<Record<string, string>> {
   const commit = releaseIn("868c6e6").text("commit.txt").trim();
   return {
     TEST_RELEASED: await cached(cacheFolder(`release-${commit}`), (folder) => buildRelease(commit, folder)),
+    ...(await buildWorkingTree()),
+  };
+}
+
+/** For a run that upgrades from no release. */
+export async function buildWorkingTree(): Promise<Record<string, string>> {
+  return {
     TEST_INSTALLED: (await installedPackage()).folder,
     TEST_IMAGE: process.env.TEST_IMAGE || (await buildImage()),
   };

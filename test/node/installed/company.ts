@@ -27,10 +27,8 @@ export async function startCompany(t: TestContext, slackOptions: Partial<LocalSl
   const relay = await relayToLoopback(nodeAddress, port, port);
   const [cwd, bin] = [temporaryDirectory(t), temporaryDirectory(t)];
   const { root, cli } = await installedPackage();
-  const released = {
-    source: join(process.env.TEST_RELEASED, "source"),
-    image: join(process.env.TEST_RELEASED, "image"),
-  };
+  const { TEST_RELEASED = "" } = process.env;
+  const released = { source: join(TEST_RELEASED, "source"), image: join(TEST_RELEASED, "image") };
   const current = { source: root, image: process.env.TEST_IMAGE };
   for (const [name, file] of Object.entries({ countersign: cli, released: join(released.source, "dist/src/cli.js") }))
     writeFileSync(join(bin, name), `#!/bin/sh\nexec node ${file} "$@"\n`, { mode: 0o755 });
