@@ -2,7 +2,7 @@
 
 import type { Shell } from "../../core/records/shell.ts";
 import { readRecordedGrant } from "../../dispatch/api/grants.ts";
-import { checkNotClosed } from "./closed.ts";
+import { checkStillNotClosed } from "./closed.ts";
 import { maxWrongTries } from "./code.ts";
 import { endings, grantEnding, refusedEnding } from "./endings.ts";
 import type { Round } from "./poll.ts";
@@ -20,7 +20,7 @@ export function checkInMemory({ deps, service, bearer, holder, stored }: Session
   // From its code on, the grant bounds a shell. A token may last only minutes.
   if (stored === null) return now >= bearer.expiresAt ? endings.tokenExpired : null;
 
-  const closed = checkNotClosed(deps, holder, stored.pod, stored.grant.role);
+  const closed = checkStillNotClosed(deps, holder, stored.pod, stored.grant.role);
   return closed === null ? null : refusedEnding(closed);
 }
 

@@ -1,5 +1,6 @@
 // Asks today's policy whether a pod's namespace or workload is closed, whatever a grant says.
 
+import { isDeepStrictEqual } from "node:util";
 import { readExpression } from "../../approvals/cel/expression.ts";
 import { decideByRules } from "../../approvals/policy/by-rules.ts";
 import { asAgentAndPerson, withoutAgent } from "../../approvals/policy/match-agent.ts";
@@ -14,6 +15,21 @@ import type { Deps } from "../../dispatch/deps.ts";
 import type { ShellPod } from "./find-pod.ts";
 
 const readsPlaceOrAgent = /(?<!\bargs)\.(?:namespace|name|labels|agent|client)\b/;
+/** No condition of a rule reads the time more finely. */
+const minuteMs = 60_000;
+
+/** For each shell's pod, all that the last answer "not closed" depended on. */
+const lastOpenFor = new WeakMap<ShellPod, unknown>();
+
+/** For the check in each round. Deciding leaves some 200 kB of garbage, so it is repeated only if its input has changed. */
+export function checkStillNotClosed(deps: Deps, holder: Person, pod: ShellPod, role: string): Refusal | null {
+  const input = [deps.policy(), toPolicyRequester(holder), role, Math.floor(deps.clock.now() / minuteMs)];
+  if (isDeepStrictEqual(input, lastOpenFor.get(pod))) return null;
+
+  const closed = checkNotClosed(deps, holder, pod, role);
+  if (closed === null) lastOpenFor.set(pod, input);
+  return closed;
+}
 
 /**
  * A shell needs no rule of its own, so only denials count: those of a free command in the pod, and those of the grant

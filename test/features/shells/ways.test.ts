@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import { connect } from "node:net";
 import { test } from "node:test";
 import tls from "node:tls";
+import { checkStillNotClosed } from "../../../src/features/shells/closed.ts";
 import { issue, newAuthority, validAround } from "../../cluster/certificates.ts";
 import { visit } from "../../scenarios/web/visit.ts";
 import { openBrowser } from "../../support/browser.ts";
@@ -126,6 +127,36 @@ test("a shell", async (t) => {
     assert.equal(await soon(shell.exitCode), 255);
     assert.match(shell.said(), /The shell was cut\. The rule new closes/);
   });
+
+  await t.test(
+    "Guarantee (access): an open shell is closed once its holder or the time ends an exception",
+    async () => {
+      const hour = { kind: "weekly", zone: "UTC", days: [1, 2, 3, 4, 5, 6, 7], fromMinute: 0, untilMinute: 60 };
+      const match = { ...anyMatch, verbs: ["exec"], namespaces: ["shop"], risks: ["free-command"] };
+      const exception = { ...match, groups: ["night"], hours: [hour] };
+      const rules = [
+        { name: "closed", match, replaces: null, effect: { kind: "deny", reason: "Closed." } },
+        { name: "but", match: exception, replaces: "closed", effect: { kind: "allow" } },
+      ];
+      const policy = { ...env.deps().policy(), rules };
+      const place = { cluster: "production", environment: "production", namespace: "shop", name: "cart-0" };
+      const ref = { ...place, kind: { group: "", kind: "Pod" } };
+      const pod = { ref, target: { container: "cart" }, places: [{ ...place, kind: "pod", labels: {} }] };
+      const person = await env.deps().people.person(ana);
+      const isClosed = (groups, now) =>
+        checkStillNotClosed(
+          { policy: () => policy, clock: { now: () => now } },
+          { ...person, groups },
+          pod,
+          "console",
+        ) !== null;
+
+      assert.equal(isClosed(["night"], 3_599_999), false);
+      assert.equal(isClosed([], 3_599_999), true);
+      assert.equal(isClosed([], 3_599_999), true);
+      assert.equal(isClosed(["night"], 3_600_000), true);
+    },
+  );
 
   await t.test(
     "Guarantee (access): denials for agents and of a place close it, and those of a request don't",
