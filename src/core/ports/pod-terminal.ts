@@ -1,7 +1,6 @@
 // What an interactive stream into a pod needs, and how it starts and ends.
 
 import type { Locator } from "../kube/kube.ts";
-import type { StreamName } from "../records/output.ts";
 import type { ExecCall, ExecEnd, NotOpened } from "./pod-exec.ts";
 
 export interface TerminalSize {
@@ -16,8 +15,8 @@ export interface TerminalCall extends Pick<ExecCall, "deadlineMs" | "checkBefore
   /** Sent as the extra `countersign.dev/request`, where the webhook and the cluster's audit log find it. */
   readonly shellId: string;
   readonly size: TerminalSize;
-  /** The bytes are freed when the call returns. Copy what you keep. */
-  readonly onOutput: (bytes: Uint8Array, stream: StreamName) => void;
+  /** The bytes are valid only during the call. Copy what you keep. */
+  readonly onOutput: (bytes: Uint8Array) => void;
 }
 
 export type TerminalStart = PodTerminal | NotOpened;

@@ -38,7 +38,7 @@ export async function startStream(session: Session, stream: Stream): Promise<End
     size,
     deadlineMs: openWithinMs,
     checkBeforeSend: async () => (session.isOver() ? refuse("halted", "The shell has ended.", "") : null),
-    onOutput: (bytes, name) => onOutput(bytes, name),
+    onOutput: (bytes) => onOutput(bytes),
   });
   if (pod.kind === "refused") return { ...refusedEnding(pod.refusal), cause: "not-started" };
   if (pod.kind === "unknown") return { cause: "stream-lost", why: pod.says };

@@ -1,11 +1,14 @@
 // Tests the stream of a terminal in a pod against the sample cluster: keys, size, pausing and its ends.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
+import { Duplex } from "node:stream";
 import { after, test } from "node:test";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { Agent } from "undici";
 import { startSampleCluster } from "../../../demo/cluster/cluster.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { Api, defaultTiming } from "../../../src/integrations/kubernetes/api.ts";
+import { joinOutput } from "../../../src/integrations/kubernetes/exec/join-output.ts";
 import { startTerminal } from "../../../src/integrations/kubernetes/exec/terminal.ts";
 import { ClusterHttp } from "../../../src/integrations/kubernetes/request.ts";
 import { pause } from "../../support/pause.ts";
@@ -82,6 +85,32 @@ test("no output comes before resume or during a pause, and none is lost", async 
   terminal.write(Buffer.from("\x7f\x04"));
   await terminal.ended;
   assert.ok(output().includes(bytes));
+});
+
+test("the output of one turn is passed on together, in order, when that turn ends", async () => {
+  const passed = [];
+  const output = joinOutput((bytes) => passed.push(Buffer.from(bytes)));
+  const pieces = [1, 4_000, 60_000, 4_000, 70_000, 2, 3].map((length) => randomBytes(length));
+  for (const piece of pieces) output.add(piece);
+
+  await nextTurn();
+  assert.deepEqual(
+    passed.map(({ length }) => length),
+    [64_001, 4_000, 70_000, 5],
+  );
+  assert.ok(Buffer.concat(passed).equals(Buffer.concat(pieces)));
+});
+
+test("output that arrives together with the end is passed on before it", async () => {
+  const socket = new Duplex({ read() {}, write: (_bytes, _encoding, done) => done() });
+  const upgraded = { kind: "upgraded", socket, header: () => "v4.channel.k8s.io" };
+  const { terminal, output } = await open({ upgrade: async () => upgraded });
+  terminal.resume();
+
+  const [stdout, close] = [Buffer.from("\x82\x04\x01bye", "latin1"), Buffer.of(0x88, 0)];
+  socket.push(Buffer.concat([stdout, close]));
+  await terminal.ended;
+  assert.equal(`${output()}`, "bye");
 });
 
 test("closing a paused stream ends it at both sides, and ends a wait for room", async () => {

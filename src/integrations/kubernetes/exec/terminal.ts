@@ -2,6 +2,7 @@
 
 import type { Duplex } from "node:stream";
 import type { TerminalCall, TerminalSize, TerminalStart } from "../../../core/ports/pod-terminal.ts";
+import { joinOutput } from "./join-output.ts";
 import { type ExecDeps, openExecSocket, webSocketHandshake } from "./open.ts";
 import { readExecStream } from "./stream.ts";
 import { openChannels } from "./websocket.ts";
@@ -17,7 +18,8 @@ export async function startTerminal({ api, clock, random }: ExecDeps, call: Term
   if (opened.kind !== "opened") return opened;
 
   const socket = opened.socket.pause();
-  const stream = readExecStream(socket, { clock, openTransport: openChannels, onOutput: call.onOutput });
+  const output = joinOutput(call.onOutput);
+  const stream = readExecStream(socket, { clock, openTransport: openChannels, onOutput: output.add });
   const { send } = stream.transport;
   // Source: k8s.io/client-go tools/remotecommand/resize.go.
   const resize = ({ columns, rows }: TerminalSize): void =>
@@ -26,7 +28,7 @@ export async function startTerminal({ api, clock, random }: ExecDeps, call: Term
 
   return {
     kind: "started",
-    ended: stream.ended,
+    ended: stream.ended.finally(output.flush),
     close: stream.close,
     write(bytes) {
       send("stdin", bytes);
