@@ -5,6 +5,17 @@ export function free({ buffer, length }: Uint8Array): void {
   if (buffer instanceof ArrayBuffer && length > 0 && length === buffer.byteLength) buffer.transfer(0);
 }
 
+/** Runs synchronous work whose buffers must be freed. Otherwise Node takes those of up to 32 KiB from its pool. */
+export function withoutPool<T>(work: () => T): T {
+  const { poolSize } = Buffer;
+  Buffer.poolSize = 0;
+  try {
+    return work();
+  } finally {
+    Buffer.poolSize = poolSize;
+  }
+}
+
 /** Decodes the bytes, and frees them. */
 export function toText(bytes: Buffer, encoding: BufferEncoding): string {
   const text = bytes.toString(encoding);

@@ -49,9 +49,13 @@ export function recordingReads({ database, sealer, formerKeys, hasRoomForRecordi
   };
 }
 
+interface WriteContext extends Encryptor {
+  readonly toFree: Uint8Array[];
+}
+
 export function recordingOperations(
   transaction: Transaction,
-  encryptor: Encryptor,
+  context: WriteContext,
   now: () => number,
 ): RecordingWrites {
   return {
@@ -63,7 +67,7 @@ export function recordingOperations(
       const refused: string[] = [];
       for (const chunk of chunks) {
         const { state = "open", chunks: next = 0 } = recordings.find(({ id }) => id === chunk.shell) ?? {};
-        if (state === "open" && chunk.position === next) insertChunk(transaction, chunk, { encryptor, now: now() });
+        if (state === "open" && chunk.position === next) insertChunk(transaction, chunk, { context, now: now() });
         else refused.push(chunk.shell);
       }
       return refused;
@@ -82,9 +86,10 @@ export function recordingOperations(
 function insertChunk(
   transaction: Transaction,
   { shell, position, bytes }: RecordingChunk,
-  { encryptor, now }: { readonly encryptor: Encryptor; readonly now: number },
+  { context, now }: { readonly context: WriteContext; readonly now: number },
 ): void {
-  const encrypted = encryptBytes(chunkContext(shell, position), bytes, encryptor);
+  const encrypted = encryptBytes(chunkContext(shell, position), bytes, context);
+  context.toFree.push(encrypted);
 
   transaction.later(
     {

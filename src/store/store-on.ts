@@ -1,5 +1,6 @@
 // Implements the `Store` port on a backend's reads and transactions, with the same queries for SQLite and PostgreSQL.
 
+import { free } from "../core/free-buffer.ts";
 import type { RequestId } from "../core/ids.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Job, Store, Tx } from "../core/ports/store.ts";
@@ -97,6 +98,8 @@ interface TxContext extends Encryptor {
   readonly put: Job[];
   /** Collects the Slack messages, which are stored together after the work. */
   readonly messages: OutboxMessage[];
+  /** Collects large parameters of statements, which are freed after the commit. */
+  readonly toFree: Uint8Array[];
 }
 
 export function createStore(backend: Backend, options: StoreOptions): Store {
@@ -109,11 +112,12 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     async transact(work, reads) {
       const put: Job[] = [];
       const messages: OutboxMessage[] = [];
+      const toFree: Uint8Array[] = [];
       let wrote: Transaction["wrote"] = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
       const value = await writer
         .transact(async (transaction) => {
           wrote = transaction.wrote;
-          const value = await work(createTx(transaction, options, { ...sealer, holder, put, messages }));
+          const value = await work(createTx(transaction, options, { ...sealer, holder, put, messages, toFree }));
           putMessages(transaction, messages, options.clock.now());
           return value;
         }, reads?.request)
@@ -122,6 +126,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
         .finally(() => {
           if (wrote.delegations > 0) delegations.forget();
         });
+      for (const bytes of toFree) free(bytes);
       if (wrote.audit + wrote.jobs + wrote.outbox > 0) options.committed?.({ ...wrote, put, messages });
       return value;
     },

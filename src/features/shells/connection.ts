@@ -2,7 +2,7 @@
 
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
-import { free } from "../../core/free-buffer.ts";
+import { free, withoutPool } from "../../core/free-buffer.ts";
 import type { TerminalSize } from "../../core/ports/pod-terminal.ts";
 import {
   type BotMessage,
@@ -53,7 +53,7 @@ export class Connection {
   /** Copies the bytes. After `false`, wait for `drained`. */
   write(bytes: Uint8Array): boolean {
     for (let at = 0; at < bytes.length; at += maxMessageBytes) {
-      const copy = Buffer.from(bytes.subarray(at, at + maxMessageBytes));
+      const copy = withoutPool(() => Buffer.from(bytes.subarray(at, at + maxMessageBytes)));
       this.#webSocket.send(copy, () => this.#onSent(copy));
     }
     return this.#webSocket.bufferedAmount < maxBufferedBytes;

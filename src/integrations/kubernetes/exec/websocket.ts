@@ -3,7 +3,7 @@
 
 import type { Duplex, Writable } from "node:stream";
 import * as ws from "ws";
-import { free } from "../../../core/free-buffer.ts";
+import { free, withoutPool } from "../../../core/free-buffer.ts";
 import type { OpenTransport, TransportEvents } from "./transport.ts";
 
 const channels = ["stdin", "stdout", "stderr", "status", "resize"] as const;
@@ -42,7 +42,8 @@ export function openChannels(socket: Duplex, { onData, onEnd }: TransportEvents)
   receiver.on("conclude", onEnd).on("error", onEnd).on("finish", onEnd);
 
   // The receiver takes each chunk at once. A pipe could resume a socket that the reader has paused.
-  socket.on("data", (chunk: Buffer) => receiver.write(chunk));
+  // It copies a message that spans chunks into a new buffer.
+  socket.on("data", (chunk: Buffer) => withoutPool(() => receiver.write(chunk)));
   socket.on("end", () => receiver.end()).on("close", () => receiver.end());
   freeWhenRead(socket, receiver);
 
