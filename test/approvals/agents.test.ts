@@ -184,7 +184,7 @@ test("Guarantee (agents): Break-glass never starts an agent's proposal", () => {
     by: { ...by, assurance: "linked-step-up" },
     question: makeQuestion(),
   });
-  assert.match(`${refused?.message} ${refused?.hint}`, /an agent proposed\. Type the command yourself/);
+  assert.match(`${refused?.message} ${refused?.hint}`, /an agent proposed, .* Type the command yourself/);
   const event = {
     kind: "break-glass",
     by,
