@@ -41,6 +41,9 @@ export interface Encryptor {
  * the calls' bodies and all Secret objects are erased. What the card showed of other objects stays, as history.
  */
 export function encryptRequest(whole: Request, encryptor: Encryptor): EncryptedRequest {
+  // Until it runs, only a sensitive plan has secrets.
+  if (!whole.plan.sensitive && whole.execution === null) return { body: whole, secret: null };
+
   const { request, learned } = takeLearned(whole);
   const isErased = isOver(request) && !awaitsFollowUp(request);
   if (request.isUnreadable === true)

@@ -1,6 +1,7 @@
 // Sample changes of every kind, each with the values that its requester chose.
 import { membershipChange } from "../../src/core/records/membership.ts";
 import type { PlannedChange } from "../../src/core/records/plan.ts";
+import { recordedAccessChange } from "../../src/core/records/recorded-access.ts";
 import { tagSecret } from "../../src/kubernetes/redact.ts";
 import { change, deployment, podSpec } from "../approvals/risks/make.ts";
 
@@ -105,6 +106,14 @@ export const samples: Readonly<Record<PlannedChange["kind"], Readonly<Record<str
         { target: v("github"), role: v("admins"), member: { id: v("7"), name: "eve" } },
         { before: false, after: v(true) },
       ),
+    recordedAccess: (v) =>
+      recordedAccessChange({
+        decidedAs: { ...change(null, configMap({})).object, namespace: v("shop") },
+        labels: {},
+        role: v("recorded-shell"),
+        user: v("oidc:eve"),
+        isExtension: v(true),
+      }),
     podCommand: (v) =>
       effect({
         effect: "exec",

@@ -27,7 +27,7 @@ function receive(openTransport, wire: Buffer, size: number) {
     for (const chunk of chunks) socket.push(chunk);
     setImmediate(() => socket.push(null));
   });
-  return { ...stream, output, written, chunks };
+  return { ...stream, ...stream.transport, output, written, chunks };
 }
 
 test("output arrives whole however its frames are split, and the chunks before the last message are freed", async () => {
