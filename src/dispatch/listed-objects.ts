@@ -26,7 +26,8 @@ export function checkOnlyManifest({ action, typed }: Parsed): Refusal | null {
   const other = typed.target ?? typed.selector ?? typed.fieldSelector ?? typed.all ?? typed.allNamespaces;
   if (other === undefined) return null;
   const message = `With a manifest, ${action.name} takes no names and no selector.`;
-  return refuse("bad-argument", message, "Use either of them.");
+  const hint = `Use either of them. To try the manifest alone: \`/ops ${action.name} -f - --dry-run\``;
+  return refuse("bad-argument", message, hint);
 }
 
 export async function withListedObjects(parsed: Parsed, { ports, text, context }: Source): Promise<Parsed | Refusal> {

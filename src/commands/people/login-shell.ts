@@ -32,7 +32,7 @@ export const loginShell = defineOwn({
       return refuse(
         "bad-argument",
         "A shell's code has eight letters and digits.",
-        `${onlyYourOwn} It shows one after: countersign ops kubectl exec -it POD -- sh`,
+        `${onlyYourOwn} It shows one after: countersign ops kubectl exec -it POD -- sh\nYour access: \`/ops grants\``,
       );
 
     const shell = await shellCodes.confirm(person, typed);

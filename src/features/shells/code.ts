@@ -49,7 +49,7 @@ export async function confirmCode(deps: Deps, person: Person, typed: string): Pr
     refuse(
       "no-such-shell",
       "No terminal of yours waits for that code.",
-      "Compare it with your terminal. A code works once, for five minutes, and not after five wrong ones.",
+      "Compare it with your terminal. A code works once, for five minutes, and not after five wrong ones. Your access: `/ops grants`",
     )
   );
 }
