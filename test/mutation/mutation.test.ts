@@ -1,12 +1,15 @@
 // The mutation run: which conditions it takes for guards, when it calls one noticed, and that its reasons are current.
 
 import assert from "node:assert/strict";
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
 import { makeProject } from "../runner/project.ts";
 import { findGuards } from "./guards.ts";
 import { planMutation, takeSlice } from "./plan.ts";
+import { guardsSince } from "./since.ts";
 
 const found = (text: string) => findGuards("a.ts", text).map(({ id, disabled }) => `${id.slice(5)} => ${disabled}`);
 
@@ -104,4 +107,26 @@ test("the slices of a week hold each guard of the auditor's list once", () => {
   assert.notDeepEqual(guards, []);
   assert.deepEqual([...earlier, ...guards], all);
   for (const slice of ["0/7", "8/7", "3"]) assert.throws(() => takeSlice(all, slice), /K from 1 to N/);
+});
+
+test("the guards since a commit are the added and the changed ones, and not those that moved to another line", (t) => {
+  const root = mkdtempSync(join(tmpdir(), "countersign-since-"));
+  t.after(() => rmSync(root, { recursive: true, force: true }));
+  const git = (...args: string[]) =>
+    execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.com", ...args], { cwd: root });
+
+  mkdirSync(join(root, "src"));
+  writeFileSync(join(root, "src/old.ts"), "function f() { if (kept) return; if (n > 1) return; }");
+  git("init", "--initial-branch=main");
+  git("add", ".");
+  git("commit", "--message=release");
+
+  const today = [
+    ...findGuards("src/old.ts", "function f() {\n if (added) return;\n if (kept) return;\n if (n > 2) return; }"),
+    ...findGuards("src/new.ts", "function f() { if (kept) return; }"),
+  ];
+  assert.deepEqual(
+    guardsSince("HEAD", today, root).map(({ id }) => id),
+    ["src/old.ts f: added", "src/old.ts f: n > 2", "src/new.ts f: kept"],
+  );
 });

@@ -4,9 +4,11 @@ import { parseArgs } from "node:util";
 import { findTestFiles } from "../runner/selection.ts";
 import { auditedFiles, type Guard, guardsOf } from "./guards.ts";
 import { readReasons } from "./reasons.ts";
+import { guardsSince } from "./since.ts";
 
 export const usage = `npm run test:mutation                  every guard in the files of the auditor's list
 npm run test:mutation -- PLACE...      only those in a folder, in a file, or at FILE:LINE
+--since COMMIT   only those that are new or changed since that commit
 --slice K/N      only the Kth of N equal parts of those guards
 --tests PATH     tries only the test files whose path begins so; may be repeated
 --max-tests N    tries at most N tests on a guard
@@ -15,6 +17,7 @@ npm run test:mutation -- PLACE...      only those in a folder, in a file, or at 
 --fresh          forgets which tests set off which guards, as after a change in test/support/`;
 
 const options = {
+  since: { type: "string" },
   slice: { type: "string", default: "1/1" },
   tests: { type: "string", multiple: true },
   "max-tests": { type: "string", default: "Infinity" },
@@ -39,7 +42,9 @@ export function planMutation(args: readonly string[]): MutationPlan {
   const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
   const all = guardsOf(auditedFiles());
   const chosen = positionals.length === 0 ? all : [...new Set(positionals.flatMap((place) => guardsAt(place, all)))];
-  const guards = takeSlice(chosen, values.slice);
+  const recent = values.since === undefined ? chosen : guardsSince(values.since, chosen);
+  if (recent.length === 0) throw new Error(`No guard is new since ${values.since}.`);
+  const guards = takeSlice(recent, values.slice);
   const paths = values.tests ?? ["test/"];
   const testFiles = findTestFiles().filter((file) => paths.some((path) => file.startsWith(relative(".", path))));
   if (testFiles.length === 0) throw new Error(`There is no test file at ${paths.join(" ")}.`);
