@@ -39,7 +39,7 @@ export async function listenForCommandLine(
         mismatch: checkpointer.mismatch(),
         changesStopped: listStopReasons(health.parts()),
       }),
-      auditLines: () => exportLines(store),
+      auditLines: (from) => exportLines(store, from),
       proving: async () => {
         const signed = (await checkpointer.proving())?.signed ?? null;
         return signed === null ? null : { ...signed, key: formatVkey(signer) };

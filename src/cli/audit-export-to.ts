@@ -1,7 +1,7 @@
 // `countersign audit export --to`: sends new audit log entries to an external store and saves its position.
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { readLines } from "../audit/files.ts";
-import { type RefusedRecords, type Shipment, shipLog } from "../audit/shipping.ts";
+import { type Position, type RefusedRecords, type Shipment, shipLog } from "../audit/shipping.ts";
 import type { Lines } from "../audit/verify.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { UsageError } from "./args.ts";
@@ -12,12 +12,13 @@ const options = {
   state: { type: "string" },
   ca: { type: "string" },
   log: { type: "string" },
+  "fail-if-rejected": { type: "boolean" },
 } as const;
 
-/** `lines` reads the log of the running bot or of the store. It is called only if --log names no file. */
+/** `lines` reads the log of the running bot or of the store, from that entry on. It is called only if --log names no file. */
 export async function exportToSink(
   argv: readonly string[],
-  lines: () => Lines,
+  lines: (from: number) => Lines,
   env: NodeJS.ProcessEnv,
 ): Promise<string> {
   const { values } = parseOptions({ args: [...argv], options, strict: true });
@@ -25,26 +26,28 @@ export async function exportToSink(
   if (to === undefined) throw new UsageError("export --to needs a destination.");
   if (state === undefined)
     throw new UsageError("export --to needs --state FILE: the file that remembers what was sent.");
-  const { last: after, refused: earlierRefused = [] } = readState(state, to);
-  const sink = await openSink(to, ca, env);
-  try {
-    const refused: RejectedBatch[] = [];
-    const arrived: Shipment["arrived"] = ({ first, last }, rejected) => {
-      if (rejected !== null) refused.push({ first, last, ...rejected });
-      writeState(state, { to, last, refused: [...earlierRefused, ...refused].slice(-maxRejectedBatches) });
-    };
-    const sent = await shipLog({ lines: log === undefined ? lines() : readLines(log), after, sink, arrived });
-    const message = sent === 0 ? `No new entries since ${after}.\n` : `${sent} entries sent to ${sink.title}.\n`;
-    return message + refused.map(formatRejectedBatch).join("");
-  } finally {
-    await sink.close();
-  }
+
+  const after = readState(state, to);
+  const sink = openSink(to, ca, env);
+  const refused: RejectedBatch[] = [];
+  const allRefused = (): readonly RejectedBatch[] => [...(after.refused ?? []), ...refused].slice(-maxRejectedBatches);
+  const arrived: Shipment["arrived"] = ({ first, last, leaf }, rejected) => {
+    if (rejected !== null) refused.push({ first, last, ...rejected });
+    writeState(state, { to, last, leaf, refused: allRefused() });
+  };
+
+  const source = log === undefined ? lines(Math.max(after.last, 0)) : readLines(log);
+  const sent = await shipLog({ lines: source, after, sink, arrived });
+  const message = sent === 0 ? `No new entries since ${after.last}.\n` : `${sent} entries sent to ${sink.title}.\n`;
+
+  // Also for those of earlier runs: a single failed run would raise no alert.
+  if (values["fail-if-rejected"] === true && allRefused().length > 0)
+    throw new Error((message + allRefused().map(formatRejectedBatch).join("")).trimEnd());
+  return message + refused.map(formatRejectedBatch).join("");
 }
 
-interface State {
+interface State extends Position {
   readonly to: string;
-  /** The last record that arrived. */
-  readonly last: number;
   /** The latest batches in which the destination permanently rejected records; absent in files of 0.1.0. */
   readonly refused?: readonly RejectedBatch[];
 }
@@ -67,14 +70,14 @@ function readState(file: string, to: string): State {
   const state = JSON.parse(readFileSync(file, "utf8")) as Partial<State>;
   if (state.to !== to)
     throw new UsageError(`${file} belongs to ${String(state.to)}, not to ${to}: use another --state FILE.`);
-  const { last, refused = [] } = state;
+  const { last, leaf, refused = [] } = state;
   if (last === undefined || !Number.isSafeInteger(last))
     throw new Error(`${file} is not a state file of audit export: use another --state FILE`);
-  return { to, last, refused };
+  return leaf === undefined ? { to, last, refused } : { to, last, leaf, refused };
 }
 
 /** Writes atomically, however the process ends. */
 function writeState(file: string, state: State): void {
-  writeFileSync(`${file}.new`, `${JSON.stringify(state)}\n`, { mode: 0o600 });
+  writeFileSync(`${file}.new`, `${JSON.stringify(state)}\n`, { mode: 0o600, flush: true });
   renameSync(`${file}.new`, file);
 }

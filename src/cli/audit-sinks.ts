@@ -8,15 +8,15 @@ import { systemClock } from "../core/time/system-clock.ts";
 import { awsSigner } from "../integrations/cloud/index.ts";
 import { exportLogs } from "../integrations/otlp-logs/export.ts";
 import { putObject } from "../integrations/s3/bucket.ts";
-import { connectSyslog } from "../integrations/syslog/connection.ts";
+import { sendToSyslog } from "../integrations/syslog/connection.ts";
 import { frameMessage, prunedMessage, syslogMessage } from "../integrations/syslog/message.ts";
 import { UsageError } from "./args.ts";
 
 const supportedUrls =
   "s3://BUCKET/PREFIX, syslog+tls://HOST:PORT, syslog+tcp://HOST:PORT, or otlp+https://HOST/v1/logs";
 
-/** Throws `UsageError` for an unsupported URL or a missing variable, and passes on connection errors. */
-export async function openSink(to: string, caFile: string | undefined, env: NodeJS.ProcessEnv): Promise<LogSink> {
+/** Throws `UsageError` for an unsupported URL or a missing variable. Connects to nothing yet. */
+export function openSink(to: string, caFile: string | undefined, env: NodeJS.ProcessEnv): LogSink {
   const ca = caFile === undefined ? null : readLimited(caFile).toString();
   const url = URL.canParse(to) ? new URL(to) : null;
   switch (url?.protocol) {
@@ -65,14 +65,13 @@ function s3Sink(
       await putObject(settings, prefix === "" ? name : `${prefix}/${name}`, text);
       return null;
     },
-    close: async () => undefined,
   };
 }
 
-async function syslogSink(url: URL, ca: string | null): Promise<LogSink> {
+function syslogSink(url: URL, ca: string | null): LogSink {
   const isTls = url.protocol === "syslog+tls:";
   const port = Number(url.port || (isTls ? "6514" : "601"));
-  const connection = await connectSyslog({ host: url.hostname.replace(/^\[|\]$/g, ""), port, isTls, ca });
+  const settings = { host: url.hostname.replace(/^\[|\]$/g, ""), port, isTls, ca };
   const origin = { host: hostname() };
   return {
     title: `syslog at ${url.host}`,
@@ -80,10 +79,9 @@ async function syslogSink(url: URL, ca: string | null): Promise<LogSink> {
       const messages = records.map(({ seq, record, line }) =>
         frameMessage(record === null ? prunedMessage(seq, line, origin) : syslogMessage(record, line, origin)),
       );
-      await connection.write(messages.join(""));
+      await sendToSyslog(settings, messages.join(""));
       return null;
     },
-    close: () => connection.close(),
   };
 }
 
@@ -96,6 +94,5 @@ function otlpSink(url: URL, ca: string | null, env: NodeJS.ProcessEnv): LogSink 
   return {
     title: `the collector at ${url.host}`,
     send: ({ records }) => exportLogs(settings, records),
-    close: async () => undefined,
   };
 }

@@ -7,6 +7,7 @@ import { checkRightStore, formatStoreMoved } from "../app/store-check.ts";
 import { auditCommand } from "../audit/cli.ts";
 import type { AuditCliDefaults } from "../audit/cli-inputs.ts";
 import { splitLines } from "../audit/files.ts";
+import type { Lines } from "../audit/verify.ts";
 import type { Config } from "../core/config/config.ts";
 import { acceptCommand } from "../core/files/accept-command.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
@@ -30,16 +31,16 @@ export const audit: CliRun = async (argv, env) => {
   );
   const config = fileConfig && withPins(fileConfig, env);
   if (rest[0] === "export" && rest.some((word) => word === "--to" || word.startsWith("--to="))) {
-    const lines = config === null ? null : (await cliDefaults(config, rest, env)).lines;
+    const lines = config === null ? null : await openLines(config, rest, env);
     process.stdout.write(
       await exportToSink(
         rest.slice(1),
-        () => {
+        (from) => {
           if (lines === null)
             throw new UsageError(
               "countersign.yaml not found here. Use --config FILE, or name an exported log with --log FILE.",
             );
-          return lines();
+          return lines(from);
         },
         env,
       ),
@@ -93,13 +94,22 @@ function readConfigIfNeeded(argv: readonly string[], file: string, isNamed: bool
   return readConfig(file);
 }
 
-async function cliDefaults(config: Config, argv: readonly string[], env: NodeJS.ProcessEnv): Promise<AuditCliDefaults> {
-  const directory = config.dataDirectory;
-  const bot = await findLiveBot(directory);
+/** The result reads the log from the running bot, or else from the store. */
+async function openLines(
+  config: Config,
+  argv: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<(from?: number) => Lines> {
+  const bot = await findLiveBot(config.dataDirectory);
   // Entries after the last checkpoint can be proved only once the bot has signed them.
   if (bot !== null && (argv[0] === "prove" || argv[0] === "bundle" || argv[0] === "export")) await bot.proving();
+  return (from) => (bot === null ? readStoredAuditLines(config, env, from) : splitLines(bot.auditLog(from)));
+}
+
+async function cliDefaults(config: Config, argv: readonly string[], env: NodeJS.ProcessEnv): Promise<AuditCliDefaults> {
+  const directory = config.dataDirectory;
   return {
-    lines: () => (bot === null ? readStoredAuditLines(config, env) : splitLines(bot.auditLog())),
+    lines: await openLines(config, argv, env),
     checkpoints: config.audit.checkpoints,
     key: join(directory, "keys", "audit.vkey"),
     signingKey: join(directory, "keys", "audit.pem"),
@@ -118,9 +128,10 @@ async function findLiveBot(directory: string): Promise<RunningBot | null> {
 export function readStoredAuditLines(
   config: Pick<Config, "dataDirectory" | "database">,
   env: NodeJS.ProcessEnv,
+  from?: number,
 ): Iterable<string> | AsyncIterable<string> {
   const database = namedDatabase(config, env);
-  if (database !== null) return readLines(database, config);
+  if (database !== null) return readLines(database, config, from);
   const directory = config.dataDirectory;
   const moved = findMoveTarget(directory);
   if (moved !== null) throw new Error(formatStoreMoved(config, moved));
@@ -130,19 +141,20 @@ export function readStoredAuditLines(
     throw new Error(
       `Another Countersign process uses the store under ${directory} and does not answer: check its log.`,
     );
-  return storedLines(directory);
+  return storedLines(directory, from);
 }
 
 async function* readLines(
   database: NamedDatabase,
   config: Pick<Config, "dataDirectory" | "database">,
+  from?: number,
 ): AsyncGenerator<string> {
   if (!(await hasLog(database))) {
     const { where } = database.settings.address;
     const notFound = `No store found in ${where}: check the database's address, or start the bot first.`;
     throw new Error((await checkStore(config, database)) ?? notFound);
   }
-  yield* storedLinesOn(database);
+  yield* storedLinesOn(database, from);
 }
 
 /**

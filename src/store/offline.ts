@@ -123,10 +123,11 @@ function storedRow(directory: string, table: string, sql: string, ...params: rea
 }
 
 /** The audit log's lines as they are stored, in order. Throws when there is no store or it cannot be read. */
-export function* storedLines(directory: string): Generator<string> {
+export function* storedLines(directory: string, from = Number.MIN_SAFE_INTEGER): Generator<string> {
   const database = openOffline(directory);
   try {
-    for (const row of database.prepare("SELECT line FROM audit ORDER BY seq").iterate()) yield String(row.line);
+    const rows = database.prepare("SELECT line FROM audit WHERE seq >= ? ORDER BY seq").iterate(from);
+    for (const row of rows) yield String(row.line);
   } finally {
     database.close();
   }

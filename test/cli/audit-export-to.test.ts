@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
@@ -17,12 +17,12 @@ import { issue, newAuthority, validAround } from "../cluster/certificates.ts";
 import { startFakeClouds } from "../support/fake-clouds.ts";
 import { startS3 } from "../support/fake-s3.ts";
 
-function logOf(count: number): readonly string[] {
+function logOf(count: number, start = Date.UTC(2026, 0, 1)): readonly string[] {
   const lines: string[] = [];
   let head = { size: 0, hash: "" };
   for (let seq = 0; seq < count; seq += 1) {
     const event = plainEvent("post.altered", { actor: null, details: { how: `edited "]\\ ${seq} ü\u2028` } });
-    const { record, line } = hashRecord(event, head, Date.UTC(2026, 0, 1) + seq);
+    const { record, line } = hashRecord(event, head, start + seq);
     lines.push(line);
     head = { size: seq + 1, hash: record.hash };
   }
@@ -65,7 +65,7 @@ test("S3 gets every record once, in objects that are in order, and goes on where
   assert.equal(await send(to, log.slice(0, 700), env), "700 entries sent to bucket records.\n");
   s3.busyFor(1);
   await assert.rejects(send(to, log, env), /answered 503 \(SlowDown\)/);
-  assert.deepEqual(JSON.parse(readFileSync(state, "utf8")), { to, last: 699, refused: [] });
+  assert.partialDeepStrictEqual(JSON.parse(readFileSync(state, "utf8")), { to, last: 699 });
   assert.equal(await send(to, log, env), "503 entries sent to bucket records.\n");
   assert.equal(await send(to, log, env), "No new entries since 1202.\n");
   assert.deepEqual([...s3.objects.keys()].sort(), [
@@ -215,8 +215,10 @@ test("an OTLP collector gets log records; what it rejects is written down and ne
     `2 entries sent to ${title}.\nIt rejected 1 of the entries 0 to 1: "too old\\n". They are not sent again.\n`,
   );
   const refused = [{ first: 0, last: 1, count: 1, why: "too old\n" }];
-  assert.deepEqual(JSON.parse(readFileSync(state, "utf8")), { to, last: 1, refused });
+  assert.partialDeepStrictEqual(JSON.parse(readFileSync(state, "utf8")), { to, last: 1, refused });
   assert.equal(await send(to, log), "No new entries since 1.\n");
+  const strictly = exportToSink(["--to", to, "--state", state, "--fail-if-rejected"], () => log, {});
+  await assert.rejects(strictly, /It rejected 1 of the entries 0 to 1/);
   assert.equal(came.length, 1);
   const bodies = came
     .at(-1)
@@ -241,4 +243,50 @@ test("a gap, another log, another destination and another form are refused befor
   await assert.rejects(send(to, log), /belongs to s3:\/\/b\/p, not to syslog\+tcp/);
   rmSync(state);
   await assert.rejects(send("ftp://somewhere", log), /“ftp:\/\/somewhere” is not supported\. Use s3:/);
+});
+
+/** A syslog server that resets its first `resets` connections in the middle. */
+async function startSyslog(t: TestContext, resets = 0) {
+  const chunks: Buffer[] = [];
+  let connections = 0;
+  const server = createTcpServer((socket) => {
+    connections += 1;
+    if (connections <= resets) socket.once("data", () => socket.resetAndDestroy());
+    else socket.on("data", (chunk: Buffer) => chunks.push(chunk));
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  t.after(() => server.close());
+  return { to: `syslog+tcp://127.0.0.1:${portOf(server)}`, count: () => messagesIn(Buffer.concat(chunks)).length };
+}
+
+test("what a syslog server broke off is sent again", async (t) => {
+  const { ca, send } = bed(t);
+  writeFileSync(ca, "");
+  const { to, count } = await startSyslog(t, 1);
+  await assert.rejects(send(to, logOf(3)), /ECONNRESET|ENOTCONN|EPIPE/);
+  assert.match(await send(to, logOf(3)), /^3 entries sent/);
+  assert.equal(count(), 3);
+});
+
+test("it goes on from a pruned entry and from an old state file, but not in a restored log that has grown again", async (t) => {
+  const { ca, state, send } = bed(t);
+  writeFileSync(ca, "");
+  const { to, count } = await startSyslog(t);
+  const log = logOf(6);
+  writeFileSync(state, JSON.stringify({ to, last: 1 }));
+  assert.match(await send(to, log.slice(1, 4)), /^2 entries sent/);
+
+  await assert.rejects(send(to, logOf(6, 0)), /entry 3 of the audit log is not the one that was sent/);
+  await assert.rejects(send(to, []), /4 entries were sent already, but the log holds fewer/);
+  await assert.rejects(send(to, log.slice(4)), /entry 3 of the audit log is missing/);
+  assert.match(await send(to, [prunedLineAt(log, 3), ...log.slice(4)]), /^2 entries sent/);
+  assert.equal(count(), 4);
+});
+
+test("headers in another form are refused without their credential", async (t) => {
+  const { ca, send } = bed(t);
+  writeFileSync(ca, "");
+  const env = { OTEL_EXPORTER_OTLP_HEADERS: "Authorization: Basic aHVudGVyMg==" };
+  const message = "the OTLP headers are not name=value with commas between";
+  await assert.rejects(send("otlp+https://127.0.0.1:1/v1/logs", logOf(1), env), { message });
 });

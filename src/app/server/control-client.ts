@@ -1,12 +1,19 @@
 // The command line's client for the Unix socket of a running bot.
-import { type IncomingMessage, request } from "node:http";
+import { type IncomingMessage, type OutgoingHttpHeaders, request } from "node:http";
 import { text } from "node:stream/consumers";
-import { type ControlStatus, controlPath, fitsSocket, type ProofBasis, type Prunable } from "./control.ts";
+import {
+  type ControlStatus,
+  controlPath,
+  firstEntryHeader,
+  fitsSocket,
+  type ProofBasis,
+  type Prunable,
+} from "./control.ts";
 
 export interface RunningBot {
   readonly status: ControlStatus;
-  /** Streams the log as JSON Lines. Throws if the bot stops before the log ends. */
-  auditLog(): AsyncIterable<Uint8Array>;
+  /** Streams the log as JSON Lines, from that entry or an earlier one. Throws if the bot stops before the log ends. */
+  auditLog(from?: number): AsyncIterable<Uint8Array>;
   /** The newest checkpoint, signed now if there is something new; null while nothing can be signed. */
   proving(): Promise<ProofBasis | null>;
   /** Returns what the next pruning would delete. Changes nothing. */
@@ -36,7 +43,7 @@ export async function findBot(dataDirectory: string): Promise<RunningBot | null>
   }
   return {
     status,
-    auditLog: () => streamAuditLog(path),
+    auditLog: (from = 0) => streamAuditLog(path, from),
     proving: async () => (await requestJson(path, "/audit/proving")) as ProofBasis | null,
     prunable: async () => (await requestJson(path, "/audit/prunable")) as Prunable,
     takeAcceptances: async () => void (await requestJson(path, "/accept", "POST")),
@@ -50,8 +57,8 @@ async function requestJson(path: string, url: string, method = "GET"): Promise<u
   return JSON.parse(body);
 }
 
-async function* streamAuditLog(path: string): AsyncGenerator<Uint8Array> {
-  const response = await sendRequest(path, "/audit/lines");
+async function* streamAuditLog(path: string, from: number): AsyncGenerator<Uint8Array> {
+  const response = await sendRequest(path, "/audit/lines", "GET", { [firstEntryHeader]: from });
   if (response.statusCode !== 200)
     throw new Error("the running bot could not read its audit log: see the bot's own log");
   try {
@@ -61,9 +68,14 @@ async function* streamAuditLog(path: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-function sendRequest(path: string, url: string, method = "GET"): Promise<IncomingMessage> {
+function sendRequest(
+  path: string,
+  url: string,
+  method: string,
+  headers: OutgoingHttpHeaders = {},
+): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const call = request({ socketPath: path, path: url, method, agent: false }, (response) => {
+    const call = request({ socketPath: path, path: url, method, headers, agent: false }, (response) => {
       call.setTimeout(0);
       resolve(response);
     });

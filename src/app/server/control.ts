@@ -43,8 +43,8 @@ export type Prunable =
 /** The data behind the socket. A call can only make the bot do sooner what it would do anyway. */
 export interface ControlSource {
   readonly status: () => Promise<ControlStatus>;
-  /** The log's lines in order, without newlines. */
-  readonly auditLines: () => AsyncIterable<string>;
+  /** The log's lines from that entry on, in order and without newlines. */
+  readonly auditLines: (from: number) => AsyncIterable<string>;
   /** Signs new records first. Returns null while nothing can be signed. */
   readonly proving: () => Promise<ProofBasis | null>;
   readonly prunable: () => Promise<Prunable>;
@@ -126,10 +126,18 @@ async function serve(source: ControlSource, request: IncomingMessage, response: 
       return send(response, 200, await source.prunable());
     case "/audit/lines":
       response.writeHead(200, { "content-type": "application/jsonl" });
-      return pipeline(Readable.from(withNewlines(source.auditLines())), response);
+      return pipeline(Readable.from(withNewlines(source.auditLines(firstWanted(request)))), response);
     default:
       return send(response, 404, { error: `Not found: ${request.url ?? ""}` });
   }
+}
+
+/** A header and no query, since an older bot ignores it, and then sends the whole log. */
+export const firstEntryHeader = "countersign-first-entry";
+
+function firstWanted(request: IncomingMessage): number {
+  const from = Number(request.headers[firstEntryHeader]);
+  return Number.isSafeInteger(from) ? from : 0;
 }
 
 async function* withNewlines(lines: AsyncIterable<string>): AsyncGenerator<string> {

@@ -86,8 +86,11 @@ export function parseHeaders(text: string | null): Record<string, string> {
   return Object.fromEntries(
     pairs.map((pair) => {
       const at = pair.indexOf("=");
-      if (at < 1) throw new Error("the headers for traces are not name=value with commas between");
-      return [pair.slice(0, at).trim(), decodeURIComponent(pair.slice(at + 1).trim())];
+      const name = pair.slice(0, Math.max(at, 0)).trim();
+      // An HTTP client's error would quote the name, which for `Authorization: Basic abc=` holds the credential.
+      if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name))
+        throw new Error("the OTLP headers are not name=value with commas between");
+      return [name, decodeURIComponent(pair.slice(at + 1).trim())];
     }),
   );
 }

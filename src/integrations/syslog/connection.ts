@@ -1,6 +1,6 @@
-// Connects to a syslog server, over TLS (RFC 5425) or plain TCP.
+// Sends messages to a syslog server, over TLS (RFC 5425) or plain TCP.
 import { connect as connectPlain, isIP, type Socket } from "node:net";
-import { connect as connectTls } from "node:tls";
+import { type ConnectionOptions, connect as connectTls } from "node:tls";
 
 export interface SyslogSettings {
   readonly host: string;
@@ -9,50 +9,40 @@ export interface SyslogSettings {
   readonly ca: string | null;
 }
 
-export interface SyslogConnection {
-  /**
-   * Resolves when the peer's machine has received the bytes, because syslog itself acknowledges nothing. Throws if the
-   * connection broke.
-   */
-  write(text: string): Promise<void>;
-  /** Resolves when everything was sent and the peer has closed too, or after some seconds. */
-  close(): Promise<void>;
-}
-
 const timeoutMs = 10_000;
 
-/** Throws when nobody answers there, or when the certificate is not the host's. */
-export async function connectSyslog({ host, port, isTls, ca }: SyslogSettings): Promise<SyslogConnection> {
-  const socket: Socket = isTls
-    ? connectTls({ host, port, ...(isIP(host) === 0 ? { servername: host } : {}), ...(ca === null ? {} : { ca }) })
-    : connectPlain({ host, port });
-  socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`${host}:${port} did not answer`)));
-  let failure: Error | null = null;
-  socket.on("error", (error) => {
-    failure = error;
-  });
-  await new Promise<void>((resolve, reject) => {
-    socket.once(isTls ? "secureConnect" : "connect", () => resolve());
-    socket.once("error", reject);
-  });
-  // If the server closes early, later writes must fail.
-  socket.once("close", () => {
-    failure ??= new Error(`${host}:${port} closed the connection`);
-  });
-  socket.resume();
-  return {
-    write: (text) =>
-      new Promise((resolve, reject) => {
-        if (failure !== null) return reject(failure);
-        socket.write(text, (error) => (error === undefined || error === null ? resolve() : reject(error)));
+/**
+ * Syslog acknowledges nothing, and a write succeeds once this machine has buffered it. So each call has a connection of
+ * its own, and resolves only when the server closes it in turn (RFC 5425, 4.4), which it does after reading all of it.
+ * Throws if the server is unreachable, hangs or breaks off, or if the certificate is not the host's.
+ */
+export function sendToSyslog(settings: SyslogSettings, text: string): Promise<void> {
+  const server = `${settings.host}:${settings.port}`;
+  const socket = connect(settings);
+
+  return new Promise((resolve, reject) => {
+    let isWritten = false;
+    socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`${server} did not answer`)));
+    socket.on("error", reject);
+    socket.once(settings.isTls ? "secureConnect" : "connect", () =>
+      socket.write(text, () => {
+        isWritten = true;
+        socket.end();
       }),
-    async close() {
-      if (socket.closed) return;
-      const closed = new Promise<void>((resolve) => socket.once("close", () => resolve()));
-      socket.end();
-      const timer = setTimeout(() => socket.destroy(), timeoutMs);
-      await closed;
-      clearTimeout(timer);
-    },
-  };
+    );
+    socket.once("end", () => {
+      if (!isWritten) socket.destroy(new Error(`${server} closed the connection`));
+    });
+    socket.once("close", () => resolve());
+    socket.resume();
+  });
+}
+
+function connect({ host, port, isTls, ca }: SyslogSettings): Socket {
+  if (!isTls) return connectPlain({ host, port });
+
+  const options: ConnectionOptions = { host, port };
+  if (isIP(host) === 0) options.servername = host;
+  if (ca !== null) options.ca = ca;
+  return connectTls(options);
 }

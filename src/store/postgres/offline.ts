@@ -18,8 +18,8 @@ type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
  * Yields the log's lines up to its end at the time of reading, so a pruning made meanwhile is included. Uses one
  * connection per page, so that a slow reader holds no transaction open.
  */
-export async function* storedLinesOn(options: Options): AsyncGenerator<string> {
-  for (let after = -1; ; ) {
+export async function* storedLinesOn(options: Options, from = 0): AsyncGenerator<string> {
+  for (let after = from - 1; ; ) {
     const page = await withOwnConnection(options, (client) => readPage(client, after));
     if (page.lines.length === 0) return;
     yield* page.lines;
