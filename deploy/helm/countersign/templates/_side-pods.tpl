@@ -1,4 +1,4 @@
-{{- /* What the backup's pod and the maintenance pod share. Both are made from the bot's pod, so they follow its values. */}}
+{{- /* What the pods of the backup, the audit export and maintenance share. All are made from the bot's pod, so they follow its values. */}}
 
 {{- /* Takes `root` and `role`. Another name than the bot's, so that its Services and its budget select neither. */}}
 {{- define "countersign.sideSelector" -}}

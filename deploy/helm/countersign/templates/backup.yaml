@@ -38,15 +38,7 @@ spec:
 {{ include "countersign.claim" (dict "root" $ "name" "backups" "volume" $backup "accessMode" "ReadWriteOnce") }}
 {{- end }}
 {{- if .Values.networkPolicy.enabled }}
-{{- $variables := dict }}
-{{- range include "countersign.backupEnv" . | fromYamlArray }}{{ $_ := set $variables .name . }}{{ end }}
-{{- $egress := list }}
-{{- /* The chart can't tell which of the bot's rules leads to the database. A metadata service would give the pod a cloud identity. */}}
-{{- if hasKey $variables ($variables.COUNTERSIGN_DATABASE_URL_ENV.value | default "DATABASE_URL") }}
-{{- range include "countersign.botEgress" . | fromJsonArray }}
-{{- if not (contains `"cidr":"169.254.` (toJson .)) }}{{ $egress = append $egress . }}{{ end }}
-{{- end }}
-{{- end }}
+{{- $egress := include "countersign.jobEgress" (dict "root" . "key" "backup" "title" "backup" "env" $backup.env) | fromJsonArray }}
 ---
 {{ include "countersign.sidePolicy" (set $side "egress" (concat $egress ($backup.egress | default list))) }}
 {{- end }}
