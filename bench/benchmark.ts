@@ -241,10 +241,10 @@ export const benchmarks: readonly Benchmark[] = [
   },
 ];
 
-export const soakMinutes = 26;
+export const soakMinutes = 60;
 export const soakSpeed = 3;
 
-/** Takes some twelve minutes: only when it is asked for. */
+/** Takes over half an hour: only when it is asked for. */
 export const soak: Benchmark = {
   name: "soak",
   summary:

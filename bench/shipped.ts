@@ -16,12 +16,15 @@ export interface Shipped {
   stop(): Promise<void>;
 }
 
-/** Resolves when it listens. Of this process's environment it gets nothing. */
-export async function startShipped(cli: string, configFile: string, env: NodeJS.ProcessEnv): Promise<Shipped> {
-  const child = spawn(process.execPath, [cli, "start", "--config", configFile], {
-    env,
-    stdio: ["ignore", "inherit", "pipe"],
-  });
+/** Resolves when it listens. Of this process's environment it gets nothing. `launcher` must keep the process's id. */
+export async function startShipped(
+  cli: string,
+  configFile: string,
+  env: NodeJS.ProcessEnv,
+  launcher: readonly string[] = [],
+): Promise<Shipped> {
+  const [program, ...args] = [...launcher, process.execPath, cli, "start", "--config", configFile];
+  const child = spawn(program, args, { env, stdio: ["ignore", "inherit", "pipe"] });
   const kill = (): void => void child.kill("SIGKILL");
   process.once("exit", kill);
   const closed = once(child, "close").finally(() => process.off("exit", kill));

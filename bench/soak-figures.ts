@@ -24,10 +24,29 @@ export interface Sample {
   readonly caches: Readonly<Record<string, number>>;
 }
 
+const minuteName = (index: number): string => `soak.minute-${String(index + 1).padStart(2, "0")}`;
+
 const total = ({ threads }: Sample, key: keyof Heap): number => threads.reduce((sum, one) => sum + one[key], 0);
 
 /** V8 goes on compiling as rarer functions become hot. That ends with the program's size, so it is reported apart. */
 const dataBytes = (sample: Sample): number => total(sample, "heapBytes") - total(sample, "codeBytes");
+
+/** V8 keeps the pages of its largest heap so far, so this rises at first although the live heap is flat. */
+function residentFigures(samples: readonly Sample[]): readonly Figure[] {
+  const megabytes = samples.map(({ residentBytes }) => residentBytes / 1_000_000);
+  const lastHalf = megabytes.slice(Math.floor(megabytes.length / 2));
+  return [
+    ...megabytes.map((value, index) => ({ name: `${minuteName(index)}.resident`, value, unit: "MB" })),
+    { name: "soak.resident", value: median(lastHalf), unit: "MB" },
+    {
+      name: "soak.resident-growth",
+      value: slope(lastHalf) * 1_000,
+      unit: "kB/minute",
+      bound: atMost(200),
+      decides: true,
+    },
+  ];
+}
 
 export function soakFigures(samples: readonly Sample[]): readonly Figure[] {
   const counted = samples.slice(fillMinutes);
@@ -42,7 +61,7 @@ export function soakFigures(samples: readonly Sample[]): readonly Figure[] {
   const kinds = Object.entries(counted.at(-1)?.kinds ?? {});
   return [
     ...samples.map((sample, index) => ({
-      name: `soak.minute-${String(index + 1).padStart(2, "0")}.heap`,
+      name: `${minuteName(index)}.heap`,
       value: dataBytes(sample) / 1_000_000,
       unit: "MB",
     })),
@@ -53,7 +72,7 @@ export function soakFigures(samples: readonly Sample[]): readonly Figure[] {
       bound: atLeast(limit),
       decides: true,
     })),
-    growth("resident-growth", ({ residentBytes }) => residentBytes),
+    ...residentFigures(samples),
     ...kinds.map(([kind, count]) => ({ name: `soak.open.${kind}`, value: count, unit: "open" })),
     growth("code-growth", (sample) => total(sample, "codeBytes")),
     { ...growth("heap-growth", dataBytes), bound: atMost(50), decides: true },

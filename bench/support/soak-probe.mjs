@@ -1,6 +1,6 @@
 // Loaded into each thread of the soaked program: on SIGUSR2 it collects garbage, and writes what is alive and open to a file.
 // Plain JavaScript, since stripping types would add to the memory that it reports.
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { getHeapSpaceStatistics, writeHeapSnapshot } from "node:v8";
 import { isMainThread, threadId } from "node:worker_threads";
 
@@ -51,10 +51,12 @@ function askWorkers() {
 
 async function writeSample() {
   const file = process.env.SOAK_SAMPLE;
+  const { snapshot, shrinks } = JSON.parse(readFileSync(`${file}.options`, "utf8"));
   const kinds = {};
   for (const kind of process.getActiveResourcesInfo()) kinds[kind] = (kinds[kind] ?? 0) + 1;
   const threads = [heap(), ...(await askWorkers())];
-  if (existsSync(`${file}.snapshot`)) writeHeapSnapshot(readFileSync(`${file}.snapshot`, "utf8"));
+  if (snapshot !== undefined) writeHeapSnapshot(snapshot);
+  if (shrinks) globalThis.gc({ type: "major", execution: "sync", flavor: "last-resort" });
   writeFileSync(`${file}.new`, JSON.stringify({ threads, residentBytes: process.memoryUsage.rss(), kinds, caches }));
   renameSync(`${file}.new`, file);
 }

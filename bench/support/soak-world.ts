@@ -1,8 +1,5 @@
 // Benchmark process around the soaked bot: the local Slack in HTTP mode, and a cluster whose watched pods keep changing.
-import { once } from "node:events";
 import { writeFileSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deployment, namespace } from "../../demo/cluster/seed/workload.ts";
@@ -16,6 +13,7 @@ import { makeLoad, type Round } from "./change-load.ts";
 import { changeWorkspace, putLanes } from "./change-workspace.ts";
 import { sampleCluster } from "./sample-cluster.ts";
 import { detailOf, servePart } from "./serve-part.ts";
+import { dropOldestEvents, fillEvents } from "./steady-events.ts";
 import type { WorldFacts } from "./world.ts";
 
 export interface SoakWorldOptions {
@@ -25,14 +23,15 @@ export interface SoakWorldOptions {
   readonly speed: number;
 }
 
-export interface SoakFacts extends WorldFacts {
+export interface SoakFacts extends Omit<WorldFacts, "responseUrl"> {
   /** Where the bot takes Slack's requests. */
   readonly url: string;
 }
 
 const teams = ["team-a", "team-b", "team-c"];
+const namespaces = [...teams, "shop"];
 /** Two channels watch each namespace. The approved changes are in shop. */
-const watches = [...teams, "shop"].flatMap((name, index) =>
+const watches = namespaces.flatMap((name, index) =>
   ["A", "B"].map((letter) => ({ channel: `C0WATCH${index}${letter}`, namespace: name })),
 );
 
@@ -71,17 +70,15 @@ await servePart(async () => {
       deployment({ namespace: teams[releases % teams.length] ?? "", name: "web", image, replicas: 3 }),
     );
     releases += 1;
+    for (const name of namespaces) dropOldestEvents(cluster.objects, name);
   };
   for (const _ of teams) release();
-  const responses = createServer((request, response) => request.resume().on("end", () => response.end("ok")));
-  await once(responses.listen(0, "127.0.0.1"), "listening");
+  for (const name of namespaces) fillEvents(cluster.objects, name);
   const { apiUrl, botToken, appToken, signingSecret } = slack;
-  const responseUrl = `http://127.0.0.1:${(responses.address() as AddressInfo).port}/`;
   const channelId = slack.channel("#payments")?.id ?? "";
   const facts: SoakFacts = {
     url,
     apiUrl,
-    responseUrl,
     botToken,
     appToken,
     signingSecret,
@@ -101,7 +98,6 @@ await servePart(async () => {
       postsToWatchers: () => watchers.flatMap(({ id }) => slack.messages(id)).length,
     },
     stop: async () => {
-      responses.close().closeAllConnections();
       await slack.stop();
       await cluster.stop();
     },

@@ -93,6 +93,23 @@ test("the soak fails above 50 kB a minute, and when a cache is not full", () => 
   assert.deepEqual(failed(0, { ...full, notices: 0 }), ["soak.full.notices"]);
 });
 
+test("the soak fails if resident memory grows by over 200 kB a minute in its last half", () => {
+  const isFlat = (bytesAt: (minute: number) => number) => {
+    const samples = Array.from({ length: soakMinutes }, (_, minute) => ({
+      threads: [],
+      residentBytes: bytesAt(minute),
+      kinds: {},
+      caches: {},
+    }));
+    const growth = soakFigures(samples).find(({ name }) => name === "soak.resident-growth");
+    assert.ok(growth?.decides);
+    return isMet(growth);
+  };
+  assert.ok(isFlat((minute) => Math.min(minute, soakMinutes / 2) * 5_000_000));
+  assert.ok(isFlat((minute) => minute * 199_000));
+  assert.ok(!isFlat((minute) => minute * 201_000));
+});
+
 test("the source has each limit that the soak lowers", () => {
   const missing = soakEdits.filter(({ file, pattern }) => !pattern.test(readFileSync(file, "utf8")));
   assert.deepEqual(missing, [], "Update bench/soak-caches.ts.");
