@@ -5,12 +5,11 @@ import { configSchema, configSchemaWith } from "../../src/config/schema.ts";
 import { auth } from "../../src/core/config/auth.ts";
 import { oldName, type Schema, type Section } from "../../src/core/config/settings.ts";
 import { isJsonObject } from "../../src/core/json/json.ts";
-import { anchorOf } from "./headings.ts";
+import { link, type NamedRow, type PrintedRows, tableWithLinks } from "./shared-rows.ts";
 
 /** What the page has said so far. */
 interface Described {
-  /** The rows of each section's table, by its title. */
-  readonly rows: Map<string, readonly string[]>;
+  readonly rows: PrintedRows;
   /** The title of the section for each set of keys. */
   readonly shapes: Map<string, string>;
 }
@@ -22,9 +21,7 @@ interface Part {
   readonly schema: Schema;
 }
 
-interface Key {
-  readonly name: string;
-  readonly row: string;
+interface Key extends NamedRow {
   /** The section that describes what is inside it, unless an earlier one does. */
   readonly part?: Part;
   /** Its section says all that its row would. */
@@ -62,24 +59,18 @@ export function casesReference(): string {
   return `${lines.join("\n").trimEnd()}\n`;
 }
 
-const link = (text: string, title: string): string => `[${text}](#${anchorOf(title)})`;
+const head = ["| key | | value | default | meaning |", "|---|---|---|---|---|"];
 
 function section(part: Part, described: Described): readonly string[] {
   const { title, schema } = part;
   const keys = Object.keys(schema.properties ?? {}).map((key) => describeKey(key, part, described));
-  const { own, pointers } = splitKnown(
-    keys.filter((key) => !key.isOnlyLinked),
-    described,
-  );
-  const rows = own.map((key) => key.row);
-  described.rows.set(title, rows);
+  const rows = keys.filter((key) => !key.isOnlyLinked);
   const links = keys.flatMap((key) => (key.isOnlyLinked && key.part ? [link(key.name, key.part.title)] : []));
   return [
     `## ${title}`,
     "",
     ...(schema.description === undefined ? [] : [schema.description, ""]),
-    ...(rows.length === 0 ? [] : ["| key | | value | default | meaning |", "|---|---|---|---|---|", ...rows, ""]),
-    ...pointers,
+    ...tableWithLinks({ title, head, rows }, described.rows),
     ...(links.length === 0 ? [] : [`Described below: ${links.join(", ")}.`, ""]),
     ...keys.flatMap((key) => (key.part === undefined ? [] : section(key.part, described))),
   ];
@@ -100,23 +91,6 @@ function describeKey(key: string, parent: Part, { shapes }: Described): Key {
   // The first table is the overview of the file, and keeps its rows.
   const isOnlyLinked = parent.path !== "" && part.schema === schema && value === "map" && !(oldName in schema);
   return { ...linked, part, isOnlyLinked };
-}
-
-/** Keys that an earlier table has in the same words get a link to it, in place of their rows. */
-function splitKnown(
-  keys: readonly Key[],
-  described: Described,
-): { readonly own: readonly Key[]; readonly pointers: readonly string[] } {
-  const [best] = [...described.rows]
-    .map(([title, rows]) => ({ title, known: keys.filter((key) => rows.includes(key.row)) }))
-    .toSorted((a, b) => b.known.length - a.known.length);
-  if (best === undefined || best.known.length < 3) return { own: keys, pointers: [] };
-  const { own, pointers } = splitKnown(
-    keys.filter((key) => !best.known.includes(key)),
-    described,
-  );
-  const pointer = `As in ${link(best.title, best.title)}: ${best.known.map(({ name }) => name).join(", ")}.`;
-  return { own, pointers: [pointer, "", ...pointers] };
 }
 
 function partOf(path: string, schema: Schema): Part | null {

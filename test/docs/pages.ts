@@ -1,7 +1,6 @@
 // The generated pages of the docs, each from the values that the code itself uses.
 import { metricsPage } from "../../src/app/metrics/reference.ts";
 import { processFamilies } from "../../src/app/metrics/registry.ts";
-import { auditEventsPage } from "../../src/audit/events/reference.ts";
 import { cliCommands } from "../../src/cli/commands.ts";
 import { verbGroups, verbs } from "../../src/commands/index.ts";
 import type { VerbGroup } from "../../src/commands/unique-names.ts";
@@ -10,9 +9,9 @@ import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { isReplaced, verbWord } from "../../src/core/verbs/verb-aliases.ts";
 import { sections } from "../../src/integrations/index.ts";
 import { commonFlags as flagsOfKind, toVerbEntry } from "../../src/language/parse/usage.ts";
+import { auditEventsPage } from "./audit-events-page.ts";
 import { causesPage } from "./causes-page.ts";
 import { casesReference, configReference } from "./config-page.ts";
-import { decisionsPage } from "./decisions-page.ts";
 import { editorSchema } from "./editor-schema.ts";
 import { anchorOf } from "./headings.ts";
 import { diagnosisShape, planShape, riskShape } from "./json-shapes.ts";
@@ -27,7 +26,6 @@ export interface Page {
 const ofProcess = await processFamilies();
 
 export const pages: readonly Page[] = [
-  { file: "docs/develop/decisions/README.md", text: () => page(decisionsPage()) },
   { file: "docs/reference/commands.md", text: commandsPage },
   { file: "docs/reference/cli.md", text: cliPage },
   { file: "docs/reference/refusals.md", text: refusalsPage },

@@ -1,17 +1,19 @@
 // Generates the reference page of audit events from their schemas and examples.
 
-import { plainText } from "../../core/messages/plain-text.ts";
-import { type AuditCode, type AuditEvent, auditCodes } from "../../core/records/audit.ts";
-import { emptyChain, hashRecord } from "../chain.ts";
-import { Names } from "../sentences/phrases.ts";
-import { renderClause, sentence } from "../sentences/sentence.ts";
-import { type DetailSchema, type EventKind, sampleTime, says } from "./event-kind.ts";
-import { eventKinds, notRecorded } from "./index.ts";
+import { emptyChain, hashRecord } from "../../src/audit/chain.ts";
+import { type DetailSchema, type EventKind, sampleTime, says } from "../../src/audit/events/event-kind.ts";
+import { eventKinds, notRecorded } from "../../src/audit/events/index.ts";
+import { Names } from "../../src/audit/sentences/phrases.ts";
+import { renderClause, sentence } from "../../src/audit/sentences/sentence.ts";
+import { plainText } from "../../src/core/messages/plain-text.ts";
+import { type AuditCode, type AuditEvent, auditCodes } from "../../src/core/records/audit.ts";
+import { type NamedRow, type PrintedRows, tableWithLinks } from "./shared-rows.ts";
 
 const usualFailure: AuditCode = "request.refused";
 
 export function auditEventsPage(): string {
   const codes = Object.keys(auditCodes) as AuditCode[];
+  const printed: PrintedRows = new Map();
   return `# Audit events
 
 Generated from \`src/audit/events/\`; held to it by a test.
@@ -34,26 +36,28 @@ ${Object.entries(notRecorded)
 
 Everything else is.
 
-${codes.map((code) => renderSection(code, eventKinds[code])).join("\n")}`;
+${codes.map((code) => renderSection(code, eventKinds[code], printed)).join("\n")}`;
 }
 
-function renderSection(code: AuditCode, kind: EventKind): string {
-  return `## ${code}
+const head = ["| details | type | meaning |", "|---|---|---|"];
 
-${auditCodes[code]}
-
-| details | type | meaning |
-|---|---|---|
-${Object.entries(kind.details)
-  .filter(([name, schema]) => schema !== says || kind.required.includes(name))
-  .map(([name, schema]) => renderRow(name, { schema, always: kind.required.includes(name) }))
-  .join("\n")}
-
-${formatSuccess(kind)}${formatFailure(kind)}`;
+function renderSection(code: AuditCode, kind: EventKind, printed: PrintedRows): string {
+  const rows = Object.entries(kind.details)
+    .filter(([name, schema]) => schema !== says || kind.required.includes(name))
+    .map(([name, schema]) => renderRow(name, { schema, always: kind.required.includes(name) }));
+  return [
+    `## ${code}`,
+    "",
+    auditCodes[code],
+    "",
+    ...tableWithLinks({ title: code, head, rows }, printed),
+    `${formatSuccess(kind)}${formatFailure(kind)}`,
+  ].join("\n");
 }
 
-function renderRow(name: string, input: { readonly schema: DetailSchema; readonly always: boolean }): string {
-  return `| \`${name}\`${input.always ? "" : " (not always)"} | ${formatType(input.schema)} | ${String(input.schema.description ?? "")} |`;
+function renderRow(member: string, input: { readonly schema: DetailSchema; readonly always: boolean }): NamedRow {
+  const name = `\`${member}\`${input.always ? "" : " (not always)"}`;
+  return { name, row: `| ${name} | ${formatType(input.schema)} | ${String(input.schema.description ?? "")} |` };
 }
 
 function formatType(schema: DetailSchema): string {
