@@ -17,7 +17,7 @@ import { editorSchema } from "../docs/editor-schema.ts";
 import { documentsOf } from "../released/documents.ts";
 import { releases } from "../released/releases.ts";
 
-const examples = ["countersign.example", "examples/gitops", "examples/regulated", "examples/small"];
+const examples = ["countersign.example", "examples/company", "examples/gitops", "examples/regulated", "examples/small"];
 
 // A plain validator of the standard, without the bot's own settings. test/docs/pages.test.ts holds the file to this text.
 const schemaUrl = pathToFileURL("countersign.schema.json").href;

@@ -1,7 +1,6 @@
 // The policy cookbook: every recipe loads, and its policy says what its table says.
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
@@ -16,12 +15,10 @@ import type { Decision, Place, Policy, Question } from "../../src/core/policy/po
 import { type RiskKind, riskKinds } from "../../src/core/policy/risk.ts";
 import { severities } from "../../src/core/records/incident-status.ts";
 import { simulateEdits } from "../../src/dispatch/plan/simulate-edits.ts";
-import { runCli } from "../cli/capture.ts";
-import { temporaryDirectory } from "../store/samples.ts";
-import { companyFiles } from "./company.ts";
 
 const page = readFileSync("docs/policy/policy-examples.md", "utf8");
-const [, company = "", ...recipes] = page.split(/^## /m);
+// The first recipe links to a whole configuration, which test/config/examples.test.ts checks.
+const [introduction = "", , ...recipes] = page.split(/^## /m);
 const known = [
   "risks",
   "labels",
@@ -57,8 +54,12 @@ identity:
   slack: { clientId: "1.2" }
 `;
 
+function yamlOf(section: string): string {
+  return /^```yaml\n(.*?)^```/ms.exec(section)?.[1] ?? assert.fail("no YAML");
+}
+
 function policyOf(recipe: string): Policy {
-  const yaml = /^```yaml\n(.*?)^```/ms.exec(recipe)?.[1] ?? assert.fail("no YAML");
+  const yaml = yamlOf(introduction) + yamlOf(recipe);
   const config = loadConfig(yaml + (/^agents:/m.test(yaml) ? withSignIn : rest), "recipe", {
     ...verbNames,
     check: checkPolicy,
@@ -69,11 +70,15 @@ function policyOf(recipe: string): Policy {
 
 function rowsOf(recipe: string): readonly Row[] {
   const lines = recipe.split("\n").filter((line) => line.startsWith("|"));
-  const [head, , ...rows] = lines.map(cellsOf);
-  assert.deepEqual(head, columns);
+  const [head = [], , ...rows] = lines.map(cellsOf);
+  // A table leaves out the columns that are empty in all of its rows.
+  assert.deepEqual(
+    head,
+    columns.filter((name) => head.includes(name)),
+  );
   return rows.map((cells) => {
-    assert.equal(cells.length, columns.length, cells.join("|"));
-    return Object.fromEntries(columns.map((name, index) => [name, cells[index] ?? ""])) as Record<keyof Row, string>;
+    assert.equal(cells.length, head.length, cells.join("|"));
+    return Object.fromEntries(columns.map((name) => [name, cells[head.indexOf(name)] ?? ""])) as Row;
   });
 }
 
@@ -172,18 +177,6 @@ function short(decision: Decision): string {
 }
 
 assert.notDeepEqual(recipes, [], "the page has no recipe");
-
-test("the whole company of the first one has a policy without a warning, and it means what its cases say", async (t) => {
-  assert.match(company, /^1\. A whole company/);
-  const { config, cases } = companyFiles();
-  const directory = temporaryDirectory(t);
-  writeFileSync(join(directory, "countersign.yaml"), config);
-  writeFileSync(join(directory, "cases.yaml"), cases);
-  const checked = await runCli(["policy", "check", join(directory, "countersign.yaml")]);
-  assert.deepEqual([checked.code, checked.err], [0, ""]);
-  const tested = await runCli(["policy", "test", join(directory, "cases.yaml")]);
-  assert.match(tested.out, /^All \d\d cases are as expected/);
-});
 
 for (const recipe of recipes) {
   test(`recipe ${recipe.split("\n")[0]}`, () => {

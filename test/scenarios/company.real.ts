@@ -1,4 +1,4 @@
-// Tests the cookbook's company on a real API server with only the printed RBAC, from access request to expiry.
+// Tests examples/company.yaml on a real API server with only the printed RBAC, from access request to expiry.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +14,6 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
-import { companyFiles } from "../docs/company.ts";
 import { approve, idOf, requestChange, saysOf, sendCommand, waitForCardText } from "../support/chat.ts";
 import { linkOf, printedRights } from "../support/linked.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
@@ -72,8 +71,8 @@ function company(directory: People): People {
 
 /** What its owner fills in: addresses, channels, and people of this Slack. */
 function filledIn(directory: string, kubeconfig: string): string {
-  return `${companyFiles()
-    .config.replace(/kubeconfig: .*$/gm, `kubeconfig: ${kubeconfig}`)
+  return `${readFileSync("examples/company.yaml", "utf8")
+    .replace(/kubeconfig: .*$/gm, `kubeconfig: ${kubeconfig}`)
     .replace("#approvals", "#platform-approvals")
     .replace("#incidents", "#payments")
     .replace("/mnt/countersign-checkpoints", join(directory, "checkpoints"))
