@@ -63,7 +63,7 @@ export const cliCommands: readonly CliCommand[] = [
     name: "diagnose",
     usage: "countersign diagnose [TARGET] [--why] [--config FILE] [--json]",
     summary: "find out what is wrong with a workload, a node, a namespace or a cluster, and since when",
-    help: "The same facts and checks as /ops diagnose, read with the rights of the configuration's kubeconfig: it needs neither Slack nor a\nrunning bot. --why prints all evidence with its weight. Changes nothing. Exits with 0 when nothing is wrong, with 1 when something\nis or when it can't be told.",
+    help: "The same facts and checks as /ops diagnose, read with the rights of the configuration's kubeconfig: it needs neither Slack nor a\nrunning bot. --why prints all evidence with its weight. Changes nothing. Exits with 1 when it finds a cause or can't begin.\nOtherwise it exits with 0, even if not all could be read: --json tells that by its state.",
     readsEnvFile: true,
     load: async () => (await import("./diagnose.ts")).diagnose,
   },

@@ -186,7 +186,7 @@ describe("proposals", () => {
     await cardWith(id, "Stop watching");
     assert.equal(refusalOf(await withdraw(agent(chloe), id)), "execution-started");
     assert.equal(stateOf(await callTool(agent(chloe), "get_plan", { plan_id: id })), "verifying");
-    await sendCommand(testEnv, chloe, `cancel ${id}`);
+    assert.match(await sendCommand(testEnv, chloe, `cancel ${id}`), /a rollout that has begun goes on/);
   });
 
   test("what a person types is not their agent's request", async () => {

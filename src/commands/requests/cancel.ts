@@ -34,7 +34,11 @@ export const cancel = defineOwn({
     }
     if (isNoLongerWatched(cancelled)) {
       const text = `${cancelled.id} is no longer watched: ${cancelled.plan.title}`;
-      return message(text, [{ kind: "text", icon: "ok", text: [text] }, ...leftCommitParts(cancelled)]);
+      return message(text, [
+        { kind: "text", icon: "ok", text: [text] },
+        { kind: "small", text: ["Cancelling takes nothing back, and a rollout that has begun goes on."] },
+        ...leftCommitParts(cancelled),
+      ]);
     }
     if (cancelled.state === "unknown") return notice("warn", [code(cancelled.id), `: ${cancelled.says}`]);
     if (cancelled.execution !== null && findSqlWrite(cancelled.plan.changes) !== null)
