@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { installOldestKubernetes } from "./cluster/oldest.ts";
 import { installNewestPostgres } from "./postgres/newest.ts";
 import { readArguments } from "./runner/arguments.ts";
 import { runChild, stopChildrenOnExit } from "./runner/children.ts";
@@ -34,8 +35,9 @@ async function runTier(tier: Tier, files: readonly string[], scratch: string): P
   ]);
 }
 
-const { tier, files, isNewest } = readArguments(planTierRun, tierUsage(process.argv[2] ?? "TIER"));
+const { tier, files, isNewest, isOldest } = readArguments(planTierRun, tierUsage(process.argv[2] ?? "TIER"));
 if (isNewest) process.env.PG_BIN = await installNewestPostgres();
+if (isOldest) Object.assign(process.env, await installOldestKubernetes(process.env));
 stopChildrenOnExit();
 const scratch = mkdtempSync(join(tmpdir(), "countersign-tier-"));
 process.on("exit", () => rmSync(scratch, { recursive: true, force: true }));

@@ -6,6 +6,8 @@ import { delimiter, dirname, join } from "node:path";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { parse } from "yaml";
+import { filesOnOldest } from "../cluster/oldest.ts";
+import { planTierRun } from "../runner/tier-plan.ts";
 import { findTierFiles } from "../runner/tiers.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { executeCi, hasPassed, type Machine } from "./execute.ts";
@@ -72,10 +74,15 @@ test("--all runs every test script once, but for the mutation run and the long s
   const wanted = scripts.filter(
     (name) => /^(test|bench)/.test(name) && !/^test:(full|mutation|simulation)$/.test(name),
   );
-  const onNewest = calls.filter((call) => call.includes("--newest"));
-  assert.deepEqual(scriptsIn(onNewest), ["test:postgres"]);
-  assert.deepEqual(scriptsIn(calls.filter((call) => !onNewest.includes(call))), wanted.toSorted());
+  const onOtherVersions = calls.filter((call) => /--(newest|oldest)/.test(call));
+  assert.deepEqual(onOtherVersions, ["npm run test:postgres -- --newest", "npm run test:real -- --oldest"]);
+  assert.deepEqual(scriptsIn(calls.filter((call) => !onOtherVersions.includes(call))), wanted.toSorted());
   assert.doesNotMatch(calls.filter((call) => call.includes("npm ")).join(" "), /\.ts\b/);
+});
+
+test("--oldest takes files of the tier real, and no other tier takes it", () => {
+  assert.partialDeepStrictEqual(planTierRun(["real", "--oldest"]), { files: filesOnOldest, isOldest: true });
+  assert.throws(() => planTierRun(["postgres", "--oldest"]), /Only test:real takes --oldest/);
 });
 
 test("the run ends with each tier's seconds, what was left out, and the files that needed a second try", async () => {
@@ -142,8 +149,8 @@ test("the shards of --all together run each file once, and once what takes no fi
   const files = ["postgres", "queues", "browser", "faults", "real", "systems", "node"].flatMap((name) =>
     findTierFiles(name).map((file) => `test:${name} ${file}`),
   );
-  const whole = workOf(["--all"]).filter((work) => /--newest|controllers|image|bench/.test(work));
-  assert.equal(whole.length, 4);
+  const whole = workOf(["--all"]).filter((work) => /--newest|--oldest|controllers|image|bench/.test(work));
+  assert.equal(whole.length, 5);
   assert.deepEqual(workOfShards(["--all"]).toSorted(), [...defaultShards, ...files, ...whole].toSorted());
 });
 

@@ -61,6 +61,7 @@ export const ciTiers: readonly CiTier[] = [
   {
     name: "real",
     command: ["run", "test:real", "--"],
+    commandForAll: ["run", "test:real", "--", "--oldest"],
     needs: {
       packages: ["redis-server", "tinyproxy-bin", "openssl", "procps"],
       programs: [...clusterComponents, "helm", "argo-cd"],

@@ -8,7 +8,7 @@ import { components } from "./components.ts";
 import { isAlive } from "./lock.ts";
 import { startTestCluster } from "./start.ts";
 import { until } from "./until.ts";
-import { kubeconfigText } from "./users.ts";
+import { kubeconfigText, userNames } from "./users.ts";
 
 let assets = "";
 describe("cluster start", () => {
@@ -58,6 +58,19 @@ describe("cluster start", () => {
         `TEST_KUBECONFIG=${join(assets, "config")} lacks the tokens of: countersign, bob, carol, viewer, stranger. ` +
         "Start a cluster that has them with `node test/cluster/serve.ts` and use the file that it names.",
     });
+  });
+
+  test("a cluster that is not of the run's version is refused", async () => {
+    const users = userNames.map((user) => ({ context: user, user, token: "t" }));
+    const text = kubeconfigText({ name: "theirs", server: "https://127.0.0.1:1", caPem: "CA" }, users, "admin");
+    const config = join(assets, "config");
+    await writeFile(config, text);
+    await program("kubectl", `case "$*" in */version*) echo '{"gitVersion":"v1.36.3"}';; *) cat ${config};; esac`);
+
+    await assert.rejects(start({ TEST_KUBECONFIG: config, TEST_KUBERNETES_VERSION: "1.30.3" }), {
+      message: "This run is for Kubernetes 1.30.3, but the API server is v1.36.3.",
+    });
+    await (await start({ TEST_KUBECONFIG: config, TEST_KUBERNETES_VERSION: "1.36.3" })).stop();
   });
 
   test("a joined cluster without its audit log says which variable is missing", async () => {

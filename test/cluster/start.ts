@@ -7,6 +7,7 @@ import { tailsOf } from "./component-process.ts";
 import { startEgressProxy } from "./egress.ts";
 import { joinCluster } from "./join.ts";
 import { kubectlMethods, type TestCluster } from "./test-cluster.ts";
+import { requireVersion } from "./version.ts";
 import { type ExecSettings, newWorkspace, type Workspace } from "./workspace.ts";
 
 export type { TestCluster } from "./test-cluster.ts";
@@ -29,6 +30,21 @@ export type StartSettings = {
 export async function startTestCluster(settings: StartSettings = {}): Promise<TestCluster> {
   const environment = settings.environment ?? process.env;
   const say = settings.say ?? ((line: string) => void process.stderr.write(`test bed: ${line}\n`));
+  const cluster = await joinOrStart(settings, environment, say);
+
+  const version = environment.TEST_KUBERNETES_VERSION;
+  if (version) {
+    await requireVersion(cluster, version);
+    say(`cluster "${cluster.name}" is Kubernetes ${version}`);
+  }
+  return cluster;
+}
+
+async function joinOrStart(
+  settings: StartSettings,
+  environment: NodeJS.ProcessEnv,
+  say: (line: string) => void,
+): Promise<TestCluster> {
   const existing = environment.TEST_KUBECONFIG;
   if (existing !== undefined && existing !== "") return joinCluster(existing, environment, say);
   const binaries = await binariesFor({ environment, say }).catch((error: unknown) => {

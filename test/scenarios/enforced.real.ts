@@ -12,10 +12,21 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
-import { idOf, requestAndComplete, requestChange, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
+import {
+  approve,
+  cardOf,
+  idOf,
+  requestAndComplete,
+  requestChange,
+  requestIn,
+  sendCommand,
+  sendCommandUntilSettled,
+  waitForCardText,
+} from "../support/chat.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { accountUser, noRateLimit, startApprovedRun, waitForRunText, withRunbooks } from "../support/runbooks.ts";
-import { ana, ben, startBotEnv } from "../support/test-env.ts";
+import { sendManifest } from "../support/send-manifest.ts";
+import { ana, type BotEnv, ben, dev, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "enforced";
 /** The bot, the reaper of a release named ops, and the printed reaper. */
@@ -28,6 +39,36 @@ const service = {
   spec: { type: "NodePort", ports: [{ port: 80 }] },
 };
 
+const catalogue = `access:
+  roles:
+    - { name: pods, title: List pods, rules: [{ apiGroups: [""], resources: [pods], verbs: [list] }] }
+`;
+
+/** `apply`, `rollback`, `status` and `grant` by the bot, on a new Deployment of that name. */
+async function doMainJobs(place: BotEnv, kubectl: (words: string) => Promise<string>, name: string): Promise<void> {
+  const manifest = JSON.parse(
+    await kubectl(`create deployment ${name} --image=registry.test/job:v1 --dry-run=client -o json`),
+  );
+  for (const image of ["registry.test/job:v1", "registry.test/job:v2"]) {
+    manifest.spec.template.spec.containers[0].image = image;
+    const card = await cardOf(place, requestIn(await sendManifest(place, ana, { command: "apply", manifest })));
+    await approve(place, ben, card);
+    await waitForCardText(place, card, /is done and verified/);
+  }
+
+  await requestAndComplete(place, ana, `rollback ${namespace}/${name}`);
+  assert.equal(await kubectl(`get deployment/${name} -o jsonpath={.spec..image}`), "registry.test/job:v1");
+  assert.match(await sendCommand(place, ana, `status ${namespace}/${name}`), /job:v1/);
+
+  const listAsHolder = () => kubectl("get pods --as=oidc:dev@acme.example");
+  const grant = await requestChange(place, ana, `grant <@${dev}> pods on ${namespace} for 10m because of an alarm`);
+  await approve(place, ben, grant);
+  await waitForCardText(place, grant, /is done and verified/);
+  await listAsHolder();
+  assert.match(await sendCommand(place, ana, `revoke ${idOf(grant)}`), /is revoked:/);
+  await assert.rejects(listAsHolder(), /Forbidden/);
+}
+
 test("a namespace that is enforced", async (t) => {
   const cluster = await startTestCluster();
   const kubectl = (words: string) => output(cluster.kubectl("admin", "-n", namespace, ...words.split(" ")));
@@ -39,6 +80,9 @@ test("a namespace that is enforced", async (t) => {
     `create rolebinding people --clusterrole=admin --group=oidc:readers --user=${accountUser}`,
     ...removers.map((_, index) => `create rolebinding grant-${index} --clusterrole=view --user=somebody`),
     `label rolebinding ${removers.map((_, index) => `grant-${index}`).join(" ")} countersign.dev/grant=r-4k7m2qx`,
+    "create clusterrole countersign:grant:pods --verb=list --resource=pods",
+    `create clusterrole ${namespace}:catalogue --verb=get --resource=clusterroles --resource-name=countersign:grant:pods`,
+    `create clusterrolebinding ${namespace}:catalogue --clusterrole=${namespace}:catalogue --group=oidc:readers`,
     "create deployment web --image=registry.test/app:v1 --replicas=2",
     "create cronjob nightly --image=registry.test/app:v1 --schedule=@yearly",
   ])
@@ -59,7 +103,8 @@ test("a namespace that is enforced", async (t) => {
     },
     [{ name: "drills", when: { verbs: "drill start" }, allow: true }],
   );
-  const config = (file: string) => withMapping(runbooks(file)).replace("http:\n", "http:\n  admissionWebhook: true\n");
+  const config = (file: string) =>
+    withMapping(runbooks(file) + catalogue).replace("http:\n", "http:\n  admissionWebhook: true\n");
   const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   t.after(async () => {
     await kubectl(
@@ -70,6 +115,7 @@ test("a namespace that is enforced", async (t) => {
   const links = new Map([
     [ana, linkOf("ana@acme.example", ["readers"])],
     [ben, linkOf("ben@acme.example", ["readers"])],
+    [dev, linkOf("dev@acme.example")],
   ]);
   const { port } = await place.startBot({ wrapDirectory: linkedPeople(links), pace: noRateLimit });
   const enforce = async (probe: string, ...flags: string[]) => {
@@ -118,6 +164,8 @@ test("a namespace that is enforced", async (t) => {
       await requestAndComplete(place, ana, `scale ${web} 3`);
     },
   );
+
+  await t.test("the main jobs pass the policy", () => doMainJobs(place, kubectl, "cart"));
 
   const deleteAs = (account: string, name: string) =>
     refusalOf(`delete rolebinding/${name} --as=system:serviceaccount:${account} --as-group=system:masters`);
@@ -205,6 +253,7 @@ test("a namespace that is enforced", async (t) => {
         altered.map((one) => JSON.parse(one).response.allowed),
         [false, false],
       );
+      await doMainJobs(place, kubectl, "search");
       await waitForRunText(place, await startApprovedRun(place, "run grow"), /All steps are done/);
       await requestAndComplete(place, ana, `drill start service-down ${namespace}/web`);
       // Its incident may open after its request is done.
