@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { scopesWithoutIncidents } from "../../demo/slack/web-api/scopes.ts";
 import { checkClocks } from "../../src/cli/doctor/clocks.ts";
+import { checkClusters } from "../../src/cli/doctor/clusters.ts";
 import type { CheckContext } from "../../src/cli/doctor/finding.ts";
 import { checkTokens } from "../../src/cli/doctor/tokens.ts";
 import { botScopes } from "../../src/integrations/slack/scopes.ts";
@@ -346,6 +347,31 @@ test("more than five seconds of skew fail, in either direction", async () => {
   assert.deepEqual(await at(5_400), [["ok", "The difference is under 6 s."]]);
   assert.deepEqual(await at(9_500), [["fail", "This machine is 9 s ahead of Slack."]]);
   assert.deepEqual(await at(-8_500), [["fail", "This machine is 9 s behind Slack."]]);
+});
+
+test("a cluster's clock gets a warning once the measurement shows an offset that can reorder events", async () => {
+  const at = async (aheadMs: number, roundTripMs: number) => {
+    const clusters = [{ name: "production", aheadMs, roundTripMs }];
+    const [{ level, saw }] = await checkClocks({ slack: null, clusters } as unknown as CheckContext);
+    return `${level}: ${saw}`;
+  };
+  assert.match(await at(2_500, 40), /^warn: This machine is 2 s ahead of cluster production\. .*wrong change/);
+  assert.match(await at(-700, 40), /^warn: This machine is 1 s behind cluster production\./);
+  assert.match(await at(9_500, 40), /^fail: This machine is 9 s ahead of cluster production\.$/);
+  for (const aheadMs of [0, 999]) assert.match(await at(aheadMs, 40), /^ok: /, "the Date header has no fraction");
+  assert.match(await at(2_500, 4_000), /^ok: /, "a slow call is no offset");
+});
+
+test("a cluster before Kubernetes 1.28 gets a warning", async () => {
+  const warningsOf = async (version: string) => {
+    const context = { config: { clusters: [] }, clusters: [{ name: "production", trouble: null, version }] };
+    const findings = await checkClusters(context as unknown as CheckContext);
+    return findings.filter(({ level }) => level !== "ok").map(({ saw }) => saw);
+  };
+  assert.deepEqual(await warningsOf("v1.27.16-eks-1"), [
+    "It is v1.27.16-eks-1, and Countersign supports Kubernetes 1.28 and newer.",
+  ]);
+  for (const version of ["v1.28.0", "v1.36.3", ""]) assert.deepEqual(await warningsOf(version), []);
 });
 
 test("a data directory open to others, and checkpoints within it, fail", async (t) => {

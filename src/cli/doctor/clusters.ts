@@ -3,10 +3,12 @@
 import type { Config } from "../../core/config/config.ts";
 import { detailOf } from "../../core/refusal.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
+import { isTooOldKubernetes, oldestKubernetesMinor } from "../../kubernetes/server-version.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
 export const checkClusters: Check = async ({ clusters, config }) => [
   ...clusters.map(reachabilityFinding),
+  ...clusters.filter(({ version }) => isTooOldKubernetes(version)).map(oldVersionFinding),
   ...duplicateFindings(clusters, config),
 ];
 
@@ -16,6 +18,14 @@ function reachabilityFinding(cluster: InspectedCluster): Finding {
   if (trouble !== null) return fail(topic, trouble, connectionFix(cluster));
   const asUser = user === undefined ? "" : `, as ${user}`;
   return ok(topic, `Reachable, version ${version}.${signsInBy ? ` The bot signs in by ${signsInBy}${asUser}.` : ""}`);
+}
+
+function oldVersionFinding({ name, version }: InspectedCluster): Finding {
+  return warn(
+    `version of ${name}`,
+    `It is ${version}, and Countersign supports Kubernetes 1.${oldestKubernetesMinor} and newer.`,
+    "Upgrade the cluster: see docs/start/versions.md.",
+  );
 }
 
 function duplicateFindings(clusters: readonly InspectedCluster[], config: Config): readonly Finding[] {

@@ -28,6 +28,8 @@ export interface InspectedCluster {
    * sent no time.
    */
   readonly aheadMs: number | null;
+  /** How long the call for the time took. `aheadMs` may be wrong by half of it. */
+  readonly roundTripMs: number;
   /** The exec plugin or the cloud that gives the credentials, if one does. */
   readonly signsInBy?: string;
   /** The bot's user name there, if the cluster reports it. */
@@ -50,6 +52,7 @@ export async function inspectCluster(
     name: config.name,
     version: "",
     aheadMs: null,
+    roundTripMs: 0,
     may: async () => null,
     read: async () => null,
     close: async () => undefined,
@@ -62,7 +65,8 @@ export async function inspectCluster(
     if (connection.signsInBy !== null) await connection.authorize().catch(() => undefined);
     const sentAt = deps.clock.now();
     const answer = await http.send({ method: "GET", path: "/version", deadlineMs: defaultTiming.callMs });
-    const seenAt = (sentAt + deps.clock.now()) / 2;
+    const roundTripMs = deps.clock.now() - sentAt;
+    const seenAt = sentAt + roundTripMs / 2;
     const body = api.bodyOf(answer, "/version");
     const date = answer.kind === "answer" ? Date.parse(answer.header("date")) : Number.NaN;
     return {
@@ -71,6 +75,7 @@ export async function inspectCluster(
       ...(isRefusal(body) && { refusal: body }),
       version: isRefusal(body) ? "" : textAt(body, "gitVersion"),
       aheadMs: Number.isNaN(date) ? null : seenAt - date,
+      roundTripMs,
       ...(connection.signsInBy !== null && { signsInBy: connection.signsInBy }),
       ...(!isRefusal(body) && (await identify(api))),
       async may(access, user, groups = []) {
