@@ -42,7 +42,7 @@ export async function playLane(bed: Bed, lane: string, count: number, report: (r
   for (let step = 0; step < count; ) {
     const application = `${lane}-${step}`;
     let state = await buildApplication(bed.api, bed.waits, randomFor(application), application);
-    if (!isHealthy(state)) throw new Error(`${application} did not come up healthy.`);
+    if (!isHealthy(state)) throw new Error(`${application} did not come up healthy: ${describePods(state)}`);
 
     for (let isUsable = true; isUsable && step < count; step += 1) {
       const aim = harmful < (step + 1) / 3 - 0.1 ? "aimed" : "blind";
@@ -96,6 +96,10 @@ export function describeChange(change: Change): string {
   const { path, value } = change.edit;
   const old = JSON.stringify(at(change.target, ...path));
   return `${titleOf(change.target)} ${path.join(".")}: ${old} → ${JSON.stringify(value)}`;
+}
+
+function describePods(state: State): string {
+  return JSON.stringify(ofKind(state, "Pod").map((pod) => [nameOf(pod), at(pod, "status", "conditions")]));
 }
 
 /** Nothing hangs, something is left to lose, and no pod has gone to a node that others use. */

@@ -1,5 +1,6 @@
 // Waits until the controllers are done with an application, however slow the machine is.
-import type { JsonObject } from "../../../src/core/json/json.ts";
+import { setTimeout } from "node:timers/promises";
+import { type JsonObject, textAt } from "../../../src/core/json/json.ts";
 import { until } from "../../cluster/until.ts";
 import type { Api } from "./api.ts";
 import type { Mirror } from "./mirror.ts";
@@ -14,6 +15,9 @@ export interface Waits {
 
 /** Three times the longest timer of a controller, which is that for the pods of a deleted node. */
 const withinMs = 180_000;
+
+/** The scheduler's longest backoff, and the second after which it looks at that queue. */
+const schedulerBackoffMs = 11_000;
 
 const probes = "probes";
 
@@ -33,6 +37,8 @@ export async function startWaits(api: Api, mirror: Mirror): Promise<Waits> {
   await reach(probes, "its account", (state) => ofKind(state, "ServiceAccount").length > 0);
   await reach(probes, "its node", (state) => state.some((node) => conditionOf(node, "Ready") === "True"));
   const nextProbe = shared(() => probe(api, reach));
+  // From 1.33 on, an idle scheduler takes a pod before its backoff is over (SchedulerPopFromBackoffQ).
+  const waitsOutBackoff = Number.parseInt(textAt(await api.send("GET", "/version"), "minor"), 10) < 33;
 
   const settle: Waits["settle"] = (application, before) =>
     until({ ...limit, what: `${application} to settle` }, async () => {
@@ -40,6 +46,7 @@ export async function startWaits(api: Api, mirror: Mirror): Promise<Waits> {
       const unfinished = listUnfinished(mirror.stateOf(application), before);
       if (unfinished.length > 0) throw new Error(`waiting for ${unfinished.join(", ")}`);
 
+      if (waitsOutBackoff && mirror.stateOf(application).some(isUnschedulable)) await setTimeout(schedulerBackoffMs);
       for (const _ of ["first", "second"]) {
         await nextProbe();
         if (mirror.versionOf(application) !== version) throw new Error("its objects still change");
@@ -48,6 +55,8 @@ export async function startWaits(api: Api, mirror: Mirror): Promise<Waits> {
     });
   return { reach, settle };
 }
+
+const isUnschedulable = (object: JsonObject): boolean => conditionOf(object, "PodScheduled") === "False";
 
 /**
  * No status says that a controller has decided to do nothing. But each works off its queue in order: once a later pod
