@@ -3,7 +3,7 @@ import * as s from "../../core/config/settings.ts";
 
 export const helm = s.object("For workloads that a Helm release owns.", [], {
   upgradeByDefault: s.flag(
-    "`set image`, `scale` and `resize` upgrade the release, as with `--via helm`. It does not change runbooks and schedules.",
+    "Each command that takes `--via`, such as `set image`, `scale` or `patch`, upgrades the release as with `--via helm`. It does not change runbooks and schedules.",
     { default: false },
   ),
 });
