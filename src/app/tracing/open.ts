@@ -21,14 +21,14 @@ const flushTimeoutMs = 3_000;
 const exportTimeoutMs = 5_000;
 
 export async function openTracing(settings: TracingSettings): Promise<OpenTracing> {
-  const { endpoint, headers, percent, version, instance, log } = settings;
+  const { endpoint, percent, version, instance, log } = settings;
   const { sdk, otlp, resources, proxyAgentFor, makeSpans } = await loadSdk();
   const ids = new sdk.RandomIdGenerator();
   let nextIds: { readonly traceId: string; readonly spanId: string } | null = null;
   const agent = proxyAgentFor(endpoint, exportTimeoutMs);
   const exporter = new otlp.OTLPTraceExporter({
     url: endpoint,
-    headers: parseHeaders(headers),
+    headers: traceHeaders(settings),
     timeoutMillis: exportTimeoutMs,
     ...(agent === null ? {} : { httpAgentOptions: () => agent }),
   });
@@ -86,11 +86,24 @@ export function parseHeaders(text: string | null): Record<string, string> {
   return Object.fromEntries(
     pairs.map((pair) => {
       const at = pair.indexOf("=");
-      const name = pair.slice(0, Math.max(at, 0)).trim();
-      // An HTTP client's error would quote the name, which for `Authorization: Basic abc=` holds the credential.
-      if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name))
-        throw new Error("the OTLP headers are not name=value with commas between");
-      return [name, decodeURIComponent(pair.slice(at + 1).trim())];
+      if (at < 1) throw new Error(badHeadersMessage);
+      return [pair.slice(0, at).trim(), decodeURIComponent(pair.slice(at + 1).trim())];
     }),
   );
+}
+
+export const badHeadersMessage = "the OTLP headers are not name=value with commas between";
+
+/** An HTTP client's error would quote a bad name, which for `Authorization: Basic abc=` holds the credential. */
+export function hasBadName(headers: Readonly<Record<string, string>>): boolean {
+  return Object.keys(headers).some((name) => !/^[\w!#$%&'*+.^`|~-]+$/.test(name));
+}
+
+/** Traces are not worth a bot that does not start. */
+function traceHeaders({ headers: text, log }: TracingSettings): Record<string, string> {
+  const headers = parseHeaders(text);
+  if (!hasBadName(headers)) return headers;
+
+  log.warn("traces are sent without headers", { why: badHeadersMessage });
+  return {};
 }
