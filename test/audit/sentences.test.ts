@@ -171,6 +171,11 @@ test("a word that nothing is about is said, with the nearest that something is",
   assert.match((await found("__proto__"))[0] ?? "", /^No entry is about “__proto__”/);
 });
 
+test("a person without entries is not offered somebody with a similar id", async () => {
+  assert.match((await found("@U0BEA"))[0] ?? "", /^No entry is about the Slack account U0BEA\. Search by/);
+  assert.match((await found("paymnets @U0BEA"))[0] ?? "", /Did you mean payments( or payments\/)?\?$/);
+});
+
 test("an event code finds its records, with what they are about", async () => {
   assert.deepEqual(await found("vote.cast"), [
     "ben approved it (“saw the graph”): restart checkout in payments on production.",

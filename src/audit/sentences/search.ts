@@ -57,6 +57,9 @@ const isRedundant = (record: AuditRecord, later: readonly AuditRecord[]): boolea
       ({ code: next, details }) => /^write\.(done|failed)$/.test(next) && details.object === record.details.object,
     ));
 
+/** A mention is picked from a list, so it has no typo, and a similar id is another person. */
+const isSlackId = (word: string): boolean => /^[UW][A-Z0-9]{4,}$/.test(word);
+
 class Search {
   readonly #list: ListRecords;
   readonly #terms: SearchTerms;
@@ -161,12 +164,15 @@ class Search {
     const subject = codes.length > 0 || requests.length > 0 ? "No such entry" : "No entry";
     const isKnown = (word: string) =>
       resultKeywords.includes(word.toLowerCase()) || matchesAnyName(this.#seenNames, word);
-    const people = Object.values({ ...this.#question.people }).filter(
-      (name) => !/^(?:\*|[UW][A-Z0-9]{4,})$/.test(name),
-    );
+    const people = Object.values({ ...this.#question.people }).filter((name) => name !== "*" && !isSlackId(name));
     const unknown = [...names, ...people].filter((word) => !isKnown(word));
-    const suggestions = unknown.flatMap((word) => nearest(word, [...this.#seenNames, ...resultKeywords, "verify"], 2));
     const [word] = unknown;
+    if (word !== undefined && isSlackId(word))
+      return { kind: "nothing", message: `${subject} is about the Slack account ${word}.`, hint: searchHint };
+
+    const suggestions = unknown
+      .filter((word) => !isSlackId(word))
+      .flatMap((word) => nearest(word, [...this.#seenNames, ...resultKeywords, "verify"], 2));
     const message = word !== undefined ? `${subject} is about “${word}”.` : "No entry matches.";
     return {
       kind: "nothing",
