@@ -1,7 +1,8 @@
 // `countersign audit export --to`: sends new audit log entries to an external store and saves its position.
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { readLines } from "../audit/files.ts";
-import { type Position, type RefusedRecords, type Shipment, shipLog } from "../audit/shipping.ts";
+import { type RefusedRecords, type Shipment, type Shipped, shipLog } from "../audit/shipping.ts";
+import type { Position } from "../audit/unsent.ts";
 import type { Lines } from "../audit/verify.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { UsageError } from "./args.ts";
@@ -37,13 +38,21 @@ export async function exportToSink(
   };
 
   const source = log === undefined ? lines(Math.max(after.last, 0)) : readLines(log);
-  const sent = await shipLog({ lines: source, after, sink, arrived });
-  const message = sent === 0 ? `No new entries since ${after.last}.\n` : `${sent} entries sent to ${sink.title}.\n`;
+  const shipped = await shipLog({ lines: source, after, sink, arrived });
+  const message = shipped.sent === 0 ? `No new entries since ${after.last}.\n` : formatShipped(shipped, sink.title);
 
   // Also for those of earlier runs: a single failed run would raise no alert.
   if (values["fail-if-rejected"] === true && allRefused().length > 0)
     throw new Error((message + allRefused().map(formatRejectedBatch).join("")).trimEnd());
   return message + refused.map(formatRejectedBatch).join("");
+}
+
+function formatShipped({ sent, unconfirmed }: Shipped, receiver: string): string {
+  const message = `${sent} entries sent to ${receiver}.\n`;
+  if (unconfirmed === 0) return message;
+
+  const which = unconfirmed === sent ? "any" : unconfirmed;
+  return `${message}It did not confirm ${which} of them, since it left the connection open. They are not sent again.\n`;
 }
 
 interface State extends Position {

@@ -1,16 +1,14 @@
 // Opens the destination of `audit export --to` (S3, syslog or OTLP) from its URL and the environment.
 
-import { hostname } from "node:os";
-import { parseHeaders } from "../app/tracing/open.ts";
+import { badHeadersMessage, hasBadName, parseHeaders } from "../app/tracing/open.ts";
 import type { LogSink } from "../audit/shipping.ts";
 import { readLimited } from "../core/files/read-limited.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { awsSigner } from "../integrations/cloud/index.ts";
 import { exportLogs } from "../integrations/otlp-logs/export.ts";
 import { putObject } from "../integrations/s3/bucket.ts";
-import { sendToSyslog } from "../integrations/syslog/connection.ts";
-import { frameMessage, prunedMessage, syslogMessage } from "../integrations/syslog/message.ts";
 import { UsageError } from "./args.ts";
+import { syslogSink } from "./audit-syslog.ts";
 
 const supportedUrls =
   "s3://BUCKET/PREFIX, syslog+tls://HOST:PORT, syslog+tcp://HOST:PORT, or otlp+https://HOST/v1/logs";
@@ -63,36 +61,18 @@ function s3Sink(
       const name = `${padded(first)}-${padded(last)}.jsonl`;
       const text = records.map(({ line }) => `${line}\n`).join("");
       await putObject(settings, prefix === "" ? name : `${prefix}/${name}`, text);
-      return null;
-    },
-  };
-}
-
-function syslogSink(url: URL, ca: string | null): LogSink {
-  const isTls = url.protocol === "syslog+tls:";
-  const port = Number(url.port || (isTls ? "6514" : "601"));
-  const settings = { host: url.hostname.replace(/^\[|\]$/g, ""), port, isTls, ca };
-  const origin = { host: hostname() };
-  return {
-    title: `syslog at ${url.host}`,
-    send: async ({ records }) => {
-      const messages = records.map(({ seq, record, line }) =>
-        frameMessage(record === null ? prunedMessage(seq, line, origin) : syslogMessage(record, line, origin)),
-      );
-      await sendToSyslog(settings, messages.join(""));
-      return null;
+      return { kind: "confirmed", refused: null };
     },
   };
 }
 
 function otlpSink(url: URL, ca: string | null, env: NodeJS.ProcessEnv): LogSink {
-  const settings = {
-    url: new URL(url.href.replace(/^otlp\+/, "")),
-    headers: parseHeaders(env.OTEL_EXPORTER_OTLP_HEADERS ?? null),
-    ca,
-  };
+  const headers = parseHeaders(env.OTEL_EXPORTER_OTLP_HEADERS ?? null);
+  if (hasBadName(headers)) throw new Error(badHeadersMessage);
+
+  const settings = { url: new URL(url.href.replace(/^otlp\+/, "")), headers, ca };
   return {
     title: `the collector at ${url.host}`,
-    send: ({ records }) => exportLogs(settings, records),
+    send: async ({ records }) => ({ kind: "confirmed", refused: await exportLogs(settings, records) }),
   };
 }

@@ -238,6 +238,7 @@ test("a gap, another log, another destination and another form are refused befor
     send("s3://b/p", [...log.slice(0, 1), ...log.slice(2)], env),
     /entry 1 of the audit log is missing/,
   );
+  await assert.rejects(send("s3://b/p", ["{}"], env), /entry 0 of the audit log is missing/);
   writeFileSync(state, JSON.stringify({ to: "s3://b/p", last: 9 }));
   await assert.rejects(send("s3://b/p", log, env), /10 entries were sent already, but the log holds 4/);
   await assert.rejects(send(to, log), /belongs to s3:\/\/b\/p, not to syslog\+tcp/);
@@ -268,6 +269,43 @@ test("what a syslog server broke off is sent again", async (t) => {
   assert.equal(count(), 3);
 });
 
+/** A syslog server that reads all and closes no connection, but resets the one with that number. Each wait for it ends at once. */
+async function startSilentSyslog(t: TestContext, resetAt = 0) {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const connections: Buffer[][] = [];
+  const server = createTcpServer({ allowHalfOpen: true }, (socket) => {
+    const chunks: Buffer[] = [];
+    t.after(() => socket.destroy());
+    if (connections.push(chunks) === resetAt) return void socket.once("data", () => socket.resetAndDestroy());
+    socket.on("data", (chunk: Buffer) => chunks.push(chunk));
+    socket.on("end", () => t.mock.timers.tick(10_000));
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  t.after(() => server.close());
+  const counts = () => connections.map((chunks) => messagesIn(Buffer.concat(chunks)).length);
+  return { to: `syslog+tcp://127.0.0.1:${portOf(server)}`, counts };
+}
+
+test("a syslog server that never closes gets each entry once, is not awaited for each batch, and is said to confirm nothing", async (t) => {
+  const { ca, send } = bed(t);
+  writeFileSync(ca, "");
+  const { to, counts } = await startSilentSyslog(t);
+  const log = logOf(2_000);
+  assert.match(await send(to, log), /^2000 entries sent to .*\nIt did not confirm any of them/);
+  assert.equal(await send(to, log), "No new entries since 1999.\n");
+  assert.deepEqual(counts(), [500, 1_500]);
+});
+
+test("a syslog server that never closes gets again all that was on a connection that it broke off", async (t) => {
+  const { ca, send } = bed(t);
+  writeFileSync(ca, "");
+  const { to, counts } = await startSilentSyslog(t, 2);
+  const log = logOf(1_600);
+  await assert.rejects(send(to, log), /ECONNRESET|ENOTCONN|EPIPE/);
+  assert.match(await send(to, log), /^1100 entries sent/);
+  assert.deepEqual(counts(), [500, 0, 500, 600]);
+});
+
 test("it goes on from a pruned entry and from an old state file, but not in a restored log that has grown again", async (t) => {
   const { ca, state, send } = bed(t);
   writeFileSync(ca, "");
@@ -276,7 +314,10 @@ test("it goes on from a pruned entry and from an old state file, but not in a re
   writeFileSync(state, JSON.stringify({ to, last: 1 }));
   assert.match(await send(to, log.slice(1, 4)), /^2 entries sent/);
 
-  await assert.rejects(send(to, logOf(6, 0)), /entry 3 of the audit log is not the one that was sent/);
+  await assert.rejects(
+    send(to, logOf(6, 0)),
+    /entry 3 .* not the one that was sent.* --state FILE.* auditExport\.generation/,
+  );
   await assert.rejects(send(to, []), /4 entries were sent already, but the log holds fewer/);
   await assert.rejects(send(to, log.slice(4)), /entry 3 of the audit log is missing/);
   assert.match(await send(to, [prunedLineAt(log, 3), ...log.slice(4)]), /^2 entries sent/);

@@ -1,4 +1,4 @@
-// Sends messages to a syslog server, over TLS (RFC 5425) or plain TCP.
+// Connects to a syslog server, over TLS (RFC 5425) or plain TCP.
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
 
@@ -9,33 +9,48 @@ export interface SyslogSettings {
   readonly ca: string | null;
 }
 
+/** Both calls throw if the server has broken off. */
+export interface SyslogConnection {
+  /** Resolves once this machine has buffered the text, which does not show that it arrives. */
+  write(text: string): Promise<void>;
+  /**
+   * Returns whether the server closed in turn (RFC 5425, 4.4), which it does after reading everything. Syslog has no
+   * other confirmation, and some servers don't give this one.
+   */
+  end(): Promise<boolean>;
+}
+
 const timeoutMs = 10_000;
 
-/**
- * Syslog acknowledges nothing, and a write succeeds once this machine has buffered it. So each call has a connection of
- * its own, and resolves only when the server closes it in turn (RFC 5425, 4.4), which it does after reading all of it.
- * Throws if the server is unreachable, hangs or breaks off, or if the certificate is not the host's.
- */
-export function sendToSyslog(settings: SyslogSettings, text: string): Promise<void> {
+/** Throws if the server is unreachable, or if the certificate is not the host's. */
+export async function connectSyslog(settings: SyslogSettings): Promise<SyslogConnection> {
   const server = `${settings.host}:${settings.port}`;
   const socket = connect(settings);
+  const broken = new Promise<never>((_, reject) => socket.on("error", reject));
+  const unlessBroken = <T>(start: (resolve: (value: T) => void) => void): Promise<T> =>
+    Promise.race([broken, new Promise<T>(start)]);
 
-  return new Promise((resolve, reject) => {
-    let isWritten = false;
-    socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`${server} did not answer`)));
-    socket.on("error", reject);
-    socket.once(settings.isTls ? "secureConnect" : "connect", () =>
-      socket.write(text, () => {
-        isWritten = true;
-        socket.end();
+  const closedEarly = (): Socket => socket.destroy(new Error(`${server} closed the connection`));
+  socket.once("end", closedEarly);
+  socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`${server} did not answer`)));
+  socket.resume();
+  await unlessBroken((resolve) => socket.once(settings.isTls ? "secureConnect" : "connect", resolve));
+
+  return {
+    write: (text) =>
+      unlessBroken<void>((resolve) => socket.write(text, (error) => (error ? socket.destroy(error) : resolve()))),
+    end: () =>
+      unlessBroken<boolean>((resolve) => {
+        const timer = setTimeout(() => {
+          resolve(false);
+          socket.destroy();
+        }, timeoutMs);
+        // The socket keeps the process alive for as long as there is something to wait for.
+        timer.unref();
+        socket.once("close", () => resolve(true));
+        socket.off("end", closedEarly).setTimeout(0).end();
       }),
-    );
-    socket.once("end", () => {
-      if (!isWritten) socket.destroy(new Error(`${server} closed the connection`));
-    });
-    socket.once("close", () => resolve());
-    socket.resume();
-  });
+  };
 }
 
 function connect({ host, port, isTls, ca }: SyslogSettings): Socket {
