@@ -120,6 +120,9 @@ test("it refuses no receiver, the bot's account, and values without the chart's 
     [{ schedule: null }, /--reset-then-reuse-values/],
   ] as const)
     assert.match((await chart.template(exporting(least, more))).stderr, says);
+
+  const onDefaultAccount = exporting({ ...least, serviceAccount: { name: "default" } });
+  assert.match((await chart.template(onDefaultAccount)).stderr, /an account of its own/);
 });
 
 test("Prometheus alerts when runs stop succeeding, when none ever has, and for missing metrics", async (t) => {

@@ -17,7 +17,7 @@
 {{- fail (printf "auditExport.env: %s is a secret, and anybody who may read the CronJob would see its value. Put it into a Secret, and name that in auditExport.secrets." .name) }}
 {{- end }}
 {{- end }}
-{{- if eq (toString $export.serviceAccountName) .Values.serviceAccount.name }}
+{{- if eq ($export.serviceAccountName | default "default") .Values.serviceAccount.name }}
 {{- fail "auditExport.serviceAccountName: with the bot's account, the export would get the bot's cloud identity. Name an account of its own." }}
 {{- end }}
 {{- $side := dict "root" $ "role" "audit-export" }}
