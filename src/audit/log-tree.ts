@@ -5,7 +5,7 @@ import type { AuditRecord } from "../core/records/audit.ts";
 import { BlockTree, blockRecords, LogAlteredError, type ReadLeaves } from "./block-tree.ts";
 import { type CachedTree, treeSize } from "./cached-tree.ts";
 import { chainStart } from "./chain.ts";
-import { firstPosition, type LogPosition, parseEntry, positionAfter, prunedLeaf } from "./entry.ts";
+import { firstPosition, type LogPosition, positionAfter, readEntry, prunedLeaf } from "./entry.ts";
 import type { Verifier } from "./note.ts";
 import { Coverage } from "./pruning/coverage.ts";
 import { leafHash } from "./tree.ts";
@@ -131,13 +131,13 @@ export class LogTree {
   /** Synchronous, except for the few records that are about other records. */
   #processLine(line: string): string | null | Promise<string | null> {
     const { seq } = this.#position;
-    const entry = parseEntry(line, this.#position);
+    const entry = readEntry(line, this.#position);
     if (entry.kind === "bad") return `entry ${seq} of the audit log is missing or was altered`;
     this.#tree.append(entry.leaf);
     this.#position = positionAfter(this.#position, entry);
     if (this.#position.seq % blockRecords === 0) this.#blockEnds.push(this.#position);
-    if (entry.kind === "whole" && entry.record.code === "restore.accepted") this.#acceptedAt = seq;
-    if (entry.kind === "whole") return Coverage.concerns(entry.record) ? this.#checkRecord(entry.record) : null;
+    if (entry.kind === "whole" && entry.code === "restore.accepted") this.#acceptedAt = seq;
+    if (entry.kind === "whole") return Coverage.concerns(entry) ? this.#checkRecord(entry.record()) : null;
     this.#coverage.lacks(seq);
     return null;
   }

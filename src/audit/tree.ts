@@ -8,7 +8,7 @@ export const emptyRoot: Buffer = hash("sha256", "", "buffer");
 
 /** HASH(0x00 || data); the data is text, as every leaf here is a line of JSON. */
 export function leafHash(line: string): Buffer {
-  return hash("sha256", `\u0000${line}`, "buffer");
+  return sha256(`\u0000${line}`);
 }
 
 const pair = Buffer.alloc(1 + 2 * hashBytes, 1);
@@ -17,7 +17,12 @@ const pair = Buffer.alloc(1 + 2 * hashBytes, 1);
 export function nodeHash(left: Uint8Array, right: Uint8Array): Buffer {
   pair.set(left, 1);
   pair.set(right, 1 + hashBytes);
-  return hash("sha256", pair, "buffer");
+  return sha256(pair);
+}
+
+/** Asked for a buffer, Node allocates one outside the heap, which takes longer than hashing a pair. This one is pooled. */
+function sha256(data: string | Buffer): Buffer {
+  return Buffer.from(hash("sha256", data, "binary"), "binary");
 }
 
 /**

@@ -3,7 +3,7 @@
 import type { AuditRecord } from "../core/records/audit.ts";
 import { counted } from "../core/text/plural.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
-import { firstPosition, parseEntry, positionAfter } from "./entry.ts";
+import { firstPosition, positionAfter, readEntry } from "./entry.ts";
 import type { Verifier } from "./note.ts";
 import { Coverage, type Uncovered } from "./pruning/coverage.ts";
 import { type SignatureVerifier, VoteSignatures } from "./signatures.ts";
@@ -66,7 +66,8 @@ export async function verifyAgainst(
     webAuthn,
   );
   for await (const line of lines) {
-    const failure = await walk.step(line);
+    const stepped = walk.step(line);
+    const failure = stepped instanceof Promise ? await stepped : stepped;
     if (failure !== null) return failure;
   }
   return walk.end();
@@ -96,7 +97,7 @@ export class LogWalker {
     const atStart = this.#frontier.size === 0 ? this.#checkAnchors() : null;
     if (atStart !== null) return atStart;
     const { seq } = this.#position;
-    const entry = parseEntry(line, this.#position);
+    const entry = readEntry(line, this.#position);
     if (entry.kind === "bad") return this.#failure(seq, `${entry.why}.`);
     this.#position = positionAfter(this.#position, entry);
     this.#frontier.append(entry.leaf);
@@ -104,9 +105,10 @@ export class LogWalker {
     if (entry.kind === "pruned") {
       this.#coverage.lacks(seq);
       this.#lastPruned = seq;
+      return this.#checkAnchors();
     }
-    if (entry.kind === "whole" && VoteSignatures.concerns(entry.record)) return this.#readSigned(entry.record);
-    return entry.kind === "whole" && Coverage.concerns(entry.record) ? this.#read(entry.record) : this.#checkAnchors();
+    if (VoteSignatures.concerns(entry)) return this.#readSigned(entry.record());
+    return Coverage.concerns(entry) ? this.#read(entry.record()) : this.#checkAnchors();
   }
 
   async #read(record: AuditRecord): Promise<Verdict | null> {

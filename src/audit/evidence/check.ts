@@ -53,7 +53,8 @@ export async function checkBundle(
 }
 
 async function checkSignatures({ records }: LogExcerpt, signatures: VoteSignatures): Promise<string | null> {
-  for (const record of records.filter(VoteSignatures.concerns)) {
+  for (const record of records) {
+    if (!VoteSignatures.concerns({ code: record.code, record: () => record })) continue;
     const problem = await signatures.read(record);
     if (problem !== null) return `entry ${record.seq} ${problem}`;
   }

@@ -35,7 +35,7 @@ export class Coverage {
   }
 
   /** Whether the record must be passed to `read`. */
-  static concerns({ code }: AuditRecord): boolean {
+  static concerns({ code }: { readonly code: string }): boolean {
     return code === "log.pruned" || code === "setting.changed";
   }
 
