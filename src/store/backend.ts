@@ -1,4 +1,5 @@
 // The transaction interface that the store's queries use, and that each database backend implements.
+import type { ExpectedReads } from "../core/ports/store.ts";
 import type { Database } from "./dialect.ts";
 import type { TransactionRows } from "./row-cache.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
@@ -11,8 +12,8 @@ export interface Transaction {
   /** The same for a statement in plain SQL. */
   ask(statement: Statement): Promise<StatementResult>;
   readonly rows: TransactionRows;
-  /** The requests that the transactions behind this one will read. */
-  waitingRequests(): readonly string[];
+  /** Of this transaction, and of those that wait behind it. */
+  expectedReads(): readonly ExpectedReads[];
   /** Queues writes whose results nobody needs. A statement's `mustChange` is still checked. */
   later(...statements: readonly Statement[]): void;
   /** As `later`, for two writes that have no row in common. PostgreSQL gets them as one statement. */
@@ -25,7 +26,7 @@ export interface Transaction {
 
 export interface Writes {
   /** Durable when it resolves; when `work` throws, nothing of it stays and the error is passed on. */
-  transact<T>(work: (transaction: Transaction) => Promise<T>, request?: string): Promise<T>;
+  transact<T>(work: (transaction: Transaction) => Promise<T>, reads?: ExpectedReads): Promise<T>;
   /** Resolves when what was begun before is committed or has failed. */
   settle(): Promise<void>;
 }

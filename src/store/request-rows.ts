@@ -3,6 +3,7 @@
 import type { Transaction } from "./backend.ts";
 import { paddedList } from "./dialect.ts";
 import type { RequestRow } from "./tables.ts";
+import type { Statement } from "./worker-messages.ts";
 
 export type CachedRequestRow = Pick<RequestRow, "revision" | "body" | "secret">;
 
@@ -19,17 +20,36 @@ export const selectRequestRows = (places: string, more = ""): string =>
 const withHalt = ", (SELECT value FROM settings WHERE name = 'halted') AS halted";
 
 export async function readRequestRow(transaction: Transaction, id: string): Promise<CachedRequestRow | null> {
+  if (transaction.rows.get("requests", id) === undefined) await readAhead(transaction, id);
+  return transaction.rows.get("requests", id) as CachedRequestRow | null;
+}
+
+/** Transactions that find all their rows here make no round trip, so the last of many votes need not wait for each other one. */
+async function readAhead(transaction: Transaction, id: string): Promise<void> {
   const { rows } = transaction;
-  if (rows.get("requests", id) === undefined) {
-    const ahead = transaction.waitingRequests().filter((other) => rows.get("requests", other) === undefined);
-    const { places, params } = paddedList([...new Set([id, ...ahead])].slice(0, maxReadAhead + 1));
-    const sql = selectRequestRows(places, withHalt);
-    const found = new Map((await transaction.ask({ sql, params })).rows.map((row) => [row.id, row]));
-    for (const param of params) rows.read("requests", param, found.get(param) ?? null);
-    for (const { halted = null } of found.values())
-      rows.read("settings", "halted", halted === null ? null : { value: halted });
-  }
-  return rows.get("requests", id) as CachedRequestRow | null;
+  const expected = transaction.expectedReads().filter(({ request }) => rows.get("requests", request) === undefined);
+  const ids = [...new Set([id, ...expected.map(({ request }) => request)])].slice(0, maxReadAhead + 1);
+  const deliveryKeys = expected.flatMap(({ deliveryKey }) => deliveryKey ?? []).slice(0, maxReadAhead + 1);
+
+  const requests = paddedList(ids);
+  const marks = countMarksColumn(deliveryKeys);
+  const sql = selectRequestRows(requests.places, `${withHalt}${marks.sql}`);
+  const { rows: found } = await transaction.ask({ sql, params: [...marks.params, ...requests.params] });
+
+  for (const one of ids) rows.read("requests", one, found.find((row) => row.id === one) ?? null);
+
+  const [first] = found;
+  if (first === undefined) return;
+  const { halted = null } = first;
+  rows.read("settings", "halted", halted === null ? null : { value: halted });
+  if (Number(first.marks) === 0) for (const key of deliveryKeys) rows.read("seen", key, null);
+}
+
+/** A repeated delivery is rare, so it is enough to know that none of the keys is marked. */
+function countMarksColumn(keys: readonly string[]): Statement {
+  if (keys.length === 0) return { sql: "", params: [] };
+  const { places, params } = paddedList(keys);
+  return { sql: `, (SELECT COUNT(*) FROM seen WHERE key IN ${places}) AS marks`, params };
 }
 
 export async function insertRequestRow(transaction: Transaction, row: NextRequestRow): Promise<void> {

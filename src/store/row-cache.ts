@@ -62,4 +62,4 @@ export class TransactionRows {
   }
 }
 
-export type CachedTable = "requests" | "settings" | "digests";
+export type CachedTable = "requests" | "settings" | "digests" | "seen";

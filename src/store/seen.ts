@@ -9,10 +9,17 @@ export async function markSeen(
 ): Promise<boolean> {
   const sql = `INSERT INTO seen (key, until) VALUES (?, ?)
     ON CONFLICT (key) DO UPDATE SET until = excluded.until WHERE seen.until <= ?`;
-  const { changes } = await transaction.ask({ sql, params: [input.key, input.until, input.now] });
+  const mark = { sql, params: [input.key, input.until, input.now] };
+  const isKnownAsNew = transaction.rows.get("seen", input.key) === null;
+  // The cache only says which keys have no row. For all others, the database decides.
+  transaction.rows.set("seen", input.key, {});
+
+  if (isKnownAsNew) transaction.later({ ...mark, mustChange: 1 });
+  const isFirst = isKnownAsNew || (await transaction.ask(mark)).changes === 1;
+
   // Deleting expired marks keeps the table small.
   transaction.later({ sql: "DELETE FROM seen WHERE until <= ?", params: [input.now], writes: "seen" });
-  return changes === 1;
+  return isFirst;
 }
 
 /** Removes the unexpired marks whose keys begin with `prefix`. Returns whether there was one. */

@@ -120,7 +120,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
           const value = await work(createTx(transaction, options, { ...sealer, holder, put, messages, toFree }));
           putMessages(transaction, messages, options.clock.now());
           return value;
-        }, reads?.request)
+        }, reads)
         // This also runs after a failed transaction, because its commit may have been in progress when it was
         // abandoned.
         .finally(() => {

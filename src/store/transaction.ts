@@ -1,5 +1,5 @@
 // One SQLite transaction. Writes that need no result are buffered and sent with the next query that does.
-import { StoreUnavailable } from "../core/ports/store.ts";
+import { type ExpectedReads, StoreUnavailable } from "../core/ports/store.ts";
 import { moveHeadStatements, readAuditHead } from "./audit.ts";
 import type { AuditHead } from "./backend.ts";
 import type { CommitBatches } from "./batches.ts";
@@ -71,7 +71,7 @@ export class Transaction {
   }
 
   /** The rows stay cached from one transaction to the next, so nothing is read ahead. */
-  waitingRequests(): readonly string[] {
+  expectedReads(): readonly ExpectedReads[] {
     return [];
   }
 

@@ -25,14 +25,20 @@ import type { RecordingReads, RecordingWrites, ShellReads, ShellWrites } from ".
 import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
 import type { CookieCipher, WebSessionReads, WebSessionWrites } from "./web-sessions.ts";
 
+/** What a transaction will read, so that one query can serve several waiting ones. It changes no result. */
+export interface ExpectedReads {
+  readonly request: RequestId;
+  /** A key that it will mark as seen. */
+  readonly deliveryKey?: string | undefined;
+}
+
 /**
  * Transactions run one after another and are durable when `transact` resolves (synchronous=FULL). A kill leaves all of
  * a transaction or none of it. If `work` throws, it is rolled back and the error is passed on. Throws
  * `StoreUnavailable` if the disk is full, read-only, gone or hangs past the deadline. The write is then not guaranteed.
  */
 export interface Store extends TableReads, ExpiringReads {
-  /** `reads` names a request that the work will read, so that one query can serve several waiting transactions. */
-  transact<T>(work: (tx: Tx) => Promise<T>, reads?: { readonly request: RequestId }): Promise<T>;
+  transact<T>(work: (tx: Tx) => Promise<T>, reads?: ExpectedReads): Promise<T>;
   /** No other process can have it open, so anything that another runner held is stale. */
   readonly exclusive: boolean;
   /** Reads outside a transaction; each sees the last commit. */

@@ -22,6 +22,8 @@ export interface TransitionOptions<E extends LifecycleEvent> {
   readonly known?: Request;
   /** More work for the same transaction, after the transition. A refusal rolls the transaction back. */
   readonly also?: (tx: Tx, request: Request) => Promise<Refusal | null>;
+  /** The key that `also` marks as seen, so that the store can look it up with the request. */
+  readonly deliveryKey?: string;
   /** Further events for the same transaction, as far as they are not refused. None of them may count votes. */
   readonly followedBy?: readonly E[];
 }
@@ -111,7 +113,7 @@ async function applyStep<E extends LifecycleEvent>(
       await storeStep(deps, tx, { before: request, next: withLateDigestJob(next), now: context.now });
       return next;
     },
-    { request: id },
+    { request: id, deliveryKey: options.deliveryKey },
   );
 }
 

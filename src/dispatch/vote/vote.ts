@@ -274,6 +274,7 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
   const voted = await transition(deps, request.id, event, {
     known: request,
     byUserId: voter.account.userId,
+    deliveryKey: origin.deliveryKey,
     also: async (tx) =>
       unproven ?? (await checkKeyNotRemoved(tx, passkey)) ?? checkFirstDelivery(tx, origin.deliveryKey, deps.clock),
   });

@@ -1,5 +1,5 @@
 // One unit of work in a shared PostgreSQL transaction (a round). If it fails, the round takes back only its writes.
-import { StoreUnavailable } from "../../core/ports/store.ts";
+import { type ExpectedReads, StoreUnavailable } from "../../core/ports/store.ts";
 import { moveHeadStatements } from "../audit.ts";
 import type { AuditHead, Transaction } from "../backend.ts";
 import { createDatabase, type Database } from "../dialect.ts";
@@ -14,7 +14,7 @@ const isWrite = ({ sql }: Statement): boolean => !/^select\b/i.test(sql);
 export class UnitOfWork implements Transaction {
   readonly wrote = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
   readonly rows: TransactionRows;
-  readonly waitingRequests: () => readonly string[];
+  readonly expectedReads: () => readonly ExpectedReads[];
   readonly #round: Round;
   #unsent: Statement[] = [];
   /** The writes that it has sent. */
@@ -25,11 +25,11 @@ export class UnitOfWork implements Transaction {
   #head: AuditHead;
   #database: Database | null = null;
 
-  constructor(round: Round, waitingRequests: () => readonly string[]) {
+  constructor(round: Round, expectedReads: () => readonly ExpectedReads[]) {
     this.#round = round;
     this.#head = round.head;
     this.rows = new TransactionRows(round.rows);
-    this.waitingRequests = waitingRequests;
+    this.expectedReads = expectedReads;
   }
 
   get database(): Database {

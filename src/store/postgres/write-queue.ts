@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Pool, PoolClient } from "pg";
 import type { Log } from "../../core/ports/log.ts";
-import { StoreUnavailable } from "../../core/ports/store.ts";
+import { type ExpectedReads, StoreUnavailable } from "../../core/ports/store.ts";
 import type { Transaction, Writes } from "../backend.ts";
 import type { AuditLoss } from "../store-on.ts";
 import type { LookUpCommit } from "./commit-outcome.ts";
@@ -30,8 +30,7 @@ interface QueuedWork {
   /** Does the work, and returns a function to call once it is durable. */
   readonly run: (transaction: Transaction) => Promise<() => void>;
   readonly fail: (error: unknown) => void;
-  /** The request that it will read. */
-  readonly request: string | undefined;
+  readonly reads: ExpectedReads | undefined;
 }
 
 interface FinishedWork extends Pick<QueuedWork, "fail"> {
@@ -49,7 +48,7 @@ export class WriteQueue implements Writes {
     this.#options = options;
   }
 
-  transact<T>(work: (transaction: Transaction) => Promise<T>, request?: string): Promise<T> {
+  transact<T>(work: (transaction: Transaction) => Promise<T>, reads?: ExpectedReads): Promise<T> {
     if (this.#currentTransaction.getStore()?.over === false)
       return Promise.reject(new Error("a transaction was asked for inside a transaction"));
     // The work runs when the queue reaches it, in its caller's async context.
@@ -64,7 +63,7 @@ export class WriteQueue implements Writes {
           mark.over = true;
         }
       };
-      this.#waiting.push({ run, fail: reject, request });
+      this.#waiting.push({ run, fail: reject, reads });
       this.#running ??= this.#run();
     });
   }
@@ -118,7 +117,7 @@ export class WriteQueue implements Writes {
       const next = this.#waiting.shift();
       if (next === undefined) break;
       const work = new UnitOfWork(round, () =>
-        this.#waiting.slice(0, maxUnits).flatMap(({ request }) => request ?? []),
+        [next, ...this.#waiting.slice(0, maxUnits)].flatMap(({ reads }) => reads ?? []),
       );
       try {
         const settle = await next.run(work);
