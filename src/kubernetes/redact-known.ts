@@ -1,12 +1,14 @@
 // Learns the values of Secrets, and hides them and copies of manifests in everything shown with them.
 
 import type { V1Secret } from "@kubernetes/client-node";
+import { afterSteps, atOnce, inSlices, mapSteps, type Steps } from "../core/async/steps.ts";
 import type { Json, JsonObject } from "../core/json/json.ts";
+import { type Entry, entriesOf } from "../core/json/json-steps.ts";
 import { type Field, isJsonObject, listAt, textAt } from "../core/kube/fields.ts";
 import { isTag, secretTag } from "./redact.ts";
 import { decodeLayers, isManifestText, isSecretText } from "./redact-copies.ts";
 import { type Found, SecretSearch } from "./redact-search.ts";
-import { collectSecretValues, isSecretObject } from "./redact-values.ts";
+import { collectSecretValuesSteps, isSecretObject } from "./redact-values.ts";
 
 const valueFields: ReadonlySet<string> = new Set<Field<V1Secret>>(["data", "stringData"]);
 
@@ -18,6 +20,8 @@ export interface KnownSecrets {
    * Equal texts get equal tags. Returns the same value if there is nothing to hide.
    */
   hide<T extends Json>(value: T): T;
+  /** The same for a large value. Other work runs in between. */
+  hideInSlices<T extends Json>(value: T): Promise<T>;
 }
 
 /** Types of objects stay readable, whatever a Secret holds; so do images, since people approve what is to run. */
@@ -43,11 +47,15 @@ export function knownSecrets(key: Uint8Array, readable: readonly string[] = []):
   const search = new SecretSearch();
   const names = new Set(readable);
 
-  const learn = (value: Json): void => {
+  const learnSteps = (value: Json): Steps<void> => {
     for (const object of Array.isArray(value) ? listAt(value) : [value])
       for (const field of ["name", "namespace"] as const) names.add(textAt(object, "metadata", field));
-    for (const secret of collectSecretValues(value)) search.add(secret);
+    return afterSteps(collectSecretValuesSteps(value), (secrets) => {
+      for (const secret of secrets) search.add(secret);
+    });
   };
+
+  const learn = (value: Json): void => atOnce(learnSteps(value));
 
   const findSecrets = (text: string): readonly Found[] =>
     search.in(text).filter(({ value }) => !names.has(value.toString("utf8")));
@@ -77,39 +85,45 @@ export function knownSecrets(key: Uint8Array, readable: readonly string[] = []):
   /** For a text that may contain a Secret's value and stay readable. It is hidden only if it may be a copy of a Secret. */
   const hideCopy = (text: string): string => (decodeLayers(text)?.some(isSecretText) === false ? text : tagWhole(text));
 
-  const hideIn = (value: Json, place: Place): Json => {
+  const hideIn = (value: Json, place: Place): Steps<Json> => {
     if (typeof value === "string") return hideLayers(value, place === "annotations" ? isManifestText : isSecretText);
     if (typeof value === "number") {
       const shown = hideText(String(value));
       return shown === String(value) ? value : shown;
     }
     if (Array.isArray(value)) {
-      const items = listAt(value).map((item) => hideIn(item, "Kubernetes'"));
-      return items.every((item, index) => item === value[index]) ? value : items;
+      const join = (items: Json[]): Json => (items.every((item, index) => item === value[index]) ? value : items);
+      return mapSteps(listAt(value), (item) => hideIn(item, "Kubernetes'"), join);
     }
     return isJsonObject(value) ? hideMap(value, place) : value;
   };
 
-  const hideMap = (map: JsonObject, place: Place): JsonObject => {
+  const hideMap = (map: JsonObject, place: Place): Steps<JsonObject> => {
     const isSecret = isSecretObject(map);
-    const entries = Object.entries(map).map(([field, item]): [string, Json] => {
-      if (isSecret && valueFields.has(field)) return [field, mapTexts(item, tagWhole)];
+    const hideItem = (field: string, item: Json): Steps<Json> => {
+      if (isSecret && valueFields.has(field)) return mapTexts(item, tagWhole);
       const isReadable = place === "Kubernetes'" && typeof item === "string" && staysReadable.get(field)?.test(item);
-      return [field, isReadable === true ? hideCopy(item) : hideIn(item, placeUnder(field, place))];
-    });
-    // Kubernetes' own fields are words of letters, and stay; people's keys can be anything.
-    const hidden = entries.map(([field, item]): [string, Json] => [
-      /^[A-Za-z]+$/.test(field) ? field : hideText(field),
-      item,
-    ]);
-    return hidden.every(([field, item]) => item === map[field]) ? map : Object.fromEntries(hidden);
+      return isReadable === true ? hideCopy(item) : hideIn(item, placeUnder(field, place));
+    };
+    const hideEntry = ([field, item]: Entry): Steps<Entry> => {
+      // Kubernetes' own fields are words of letters, and stay; people's keys can be anything.
+      const shownField = /^[A-Za-z]+$/.test(field) ? field : hideText(field);
+      return afterSteps(hideItem(field, item), (shown): Entry => [shownField, shown]);
+    };
+    return mapSteps(entriesOf(map), hideEntry, (hidden: Entry[]) =>
+      hidden.every(([field, item]) => item === map[field]) ? map : Object.fromEntries(hidden),
+    );
   };
 
   return {
     learn,
     hide: <T extends Json>(value: T): T => {
       learn(value);
-      return hideIn(value, "Kubernetes'") as T;
+      return atOnce(hideIn(value, "Kubernetes'")) as T;
+    },
+    hideInSlices: async <T extends Json>(value: T): Promise<T> => {
+      await inSlices(() => learnSteps(value));
+      return (await inSlices(() => hideIn(value, "Kubernetes'"))) as T;
     },
   };
 }

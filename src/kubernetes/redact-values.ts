@@ -1,6 +1,7 @@
 // Extracts the values of Secrets from an object, including copies of Secrets inside it.
 
 import type { V1Secret } from "@kubernetes/client-node";
+import { atOnce, flatMapSteps, type Steps } from "../core/async/steps.ts";
 import type { Json } from "../core/json/json.ts";
 import { tryJson } from "../core/json/read-json.ts";
 import { isJsonObject, type Kube, listAt } from "../core/kube/fields.ts";
@@ -14,10 +15,15 @@ export function isSecretObject(value: Kube<V1Secret>): boolean {
 
 /** Returns the values of every Secret in it, at any depth, even one that is embedded as text. */
 export function collectSecretValues(value: Json): readonly Buffer[] {
+  return atOnce(collectSecretValuesSteps(value));
+}
+
+export function collectSecretValuesSteps(value: Json): Steps<readonly Buffer[]> {
   if (typeof value === "string") return valuesInText(value);
-  if (Array.isArray(value)) return listAt(value).flatMap(collectSecretValues);
+  if (Array.isArray(value)) return flatMapSteps(listAt(value), collectSecretValuesSteps);
   if (!isJsonObject(value)) return [];
-  if (!isSecretObject(value)) return Object.values(value).flatMap(collectSecretValues);
+  if (!isSecretObject(value))
+    return flatMapSteps(Object.keys(value), (key) => collectSecretValuesSteps(value[key] ?? null));
   const { data = {}, stringData = {}, ...others }: Kube<V1Secret> = value;
   return [...leaves(data, "base64"), ...leaves(stringData, "utf8"), ...collectSecretValues(others)];
 }

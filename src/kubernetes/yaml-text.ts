@@ -1,5 +1,6 @@
 // Renders an object as YAML for people to read and compare. The text is never parsed or sent.
 
+import { afterSteps, atOnce, flatMapSteps, type Steps } from "../core/async/steps.ts";
 import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
 import { maskStored } from "../core/secrets/mask-by-origin.ts";
 import { visible, visibleLines } from "../core/text/visible.ts";
@@ -15,39 +16,42 @@ export function yamlText(value: Json): string {
 
 /** Renders YAML with sorted keys, escaped invisible characters, multi-line strings as blocks and a final newline. Hides nothing. */
 export function exactYaml(value: Json): string {
-  const lines = yamlLines(value, "");
-  return `${lines.join("\n")}\n`;
+  return atOnce(exactYamlSteps(value));
 }
 
-function yamlLines(value: Json, indent: string): readonly string[] {
+export function exactYamlSteps(value: Json): Steps<string> {
+  return afterSteps(yamlLines(value, ""), (lines) => `${lines.join("\n")}\n`);
+}
+
+function yamlLines(value: Json, indent: string): Steps<readonly string[]> {
   if (Array.isArray(value)) return listLines(listAt(value), indent);
   if (isJsonObject(value)) return mapLines(value, indent);
   return [`${indent}${scalar(value)}`];
 }
 
-function mapLines(map: JsonObject, indent: string): readonly string[] {
+function mapLines(map: JsonObject, indent: string): Steps<readonly string[]> {
   const keys = Object.keys(map).sort();
   if (keys.length === 0) return [`${indent}{}`];
-  return keys.flatMap((key) => entryLines(`${indent}${scalar(key)}:`, map[key] ?? null, indent));
+  return flatMapSteps(keys, (key) => entryLines(`${indent}${scalar(key)}:`, map[key] ?? null, indent));
 }
 
-function entryLines(start: string, value: Json, indent: string): readonly string[] {
+function entryLines(start: string, value: Json, indent: string): Steps<readonly string[]> {
   if (isEmpty(value)) return [`${start} ${Array.isArray(value) ? "[]" : "{}"}`];
-  if (Array.isArray(value)) return [start, ...yamlLines(value, indent)];
-  if (isJsonObject(value)) return [start, ...yamlLines(value, `${indent}  `)];
+  if (Array.isArray(value)) return afterSteps(yamlLines(value, indent), (lines) => [start, ...lines]);
+  if (isJsonObject(value)) return afterSteps(yamlLines(value, `${indent}  `), (lines) => [start, ...lines]);
   if (typeof value === "string" && isBlock(value))
     return [`${start} ${blockMark(value)}`, ...blockLines(value, `${indent}  `)];
   return [`${start} ${scalar(value)}`];
 }
 
-function listLines(list: readonly Json[], indent: string): readonly string[] {
+function listLines(list: readonly Json[], indent: string): Steps<readonly string[]> {
   if (list.length === 0) return [`${indent}[]`];
-  return list.flatMap((item) => {
+  return flatMapSteps(list, (item) => {
     if (typeof item === "string" && isBlock(item)) {
       return [`${indent}- ${blockMark(item)}`, ...blockLines(item, `${indent}  `)];
     }
-    const [first = "", ...others] = yamlLines(item, `${indent}  `);
-    return [`${indent}- ${first.trimStart()}`, ...others];
+    const lines = yamlLines(item, `${indent}  `);
+    return afterSteps(lines, ([first = "", ...others]) => [`${indent}- ${first.trimStart()}`, ...others]);
   });
 }
 

@@ -253,7 +253,7 @@ test("the checksum of a random password and the names of test pods may differ, a
   assert.deepEqual(differing("checksum/secret", ["test", "pre-upgrade"]), ["hook.yaml"]);
 });
 
-test("a chart's plain default is not taken for a secret, unless its name promises one", () => {
+test("a chart's plain default is not taken for a secret, unless its name promises one", async () => {
   const defaults = {
     tlsSecretPerHost: { prefix: "storefront", seed: "Zk3p9Qw7Lm2x" },
     auth: { database: "inventory", password: "change-me-please" },
@@ -261,8 +261,11 @@ test("a chart's plain default is not taken for a secret, unless its name promise
     env: [{ name: "DB_PASSWORD", value: "battery-staple" }],
   };
   const named = ["Zk3p9Qw7Lm2x", "change-me-please", "correct-horse", "battery-staple"];
-  assert.deepEqual(findSecretValues({}, defaults), named);
-  assert.deepEqual(new Set(findSecretValues({ token: "storefront" }, defaults)), new Set(["storefront", ...named]));
+  assert.deepEqual(await findSecretValues({}, defaults), named);
+  assert.deepEqual(
+    new Set(await findSecretValues({ token: "storefront" }, defaults)),
+    new Set(["storefront", ...named]),
+  );
 });
 
 test("replicas that a chart stops setting fall to one, unless server-side apply leaves them to another manager", async () => {

@@ -1,12 +1,12 @@
 // `helm values`: shows the values of a release's revision, with secrets masked.
 
-import { yieldToEventLoop } from "../../core/async/event-loop.ts";
+import { inSlices } from "../../core/async/steps.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, optionalParsedWord } from "../../core/verbs/params.ts";
 import { findRevision, readRevision, releaseParams } from "../../features/helm/model/release.ts";
-import { mergedValues } from "../../kubernetes/merge-patch.ts";
-import { exactYaml } from "../../kubernetes/yaml-text.ts";
+import { mergedValuesSteps } from "../../kubernetes/merge-patch.ts";
+import { exactYamlSteps } from "../../kubernetes/yaml-text.ts";
 import { findReadableRelease, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
 
 export const helmValues = defineRead({
@@ -29,12 +29,12 @@ export const helmValues = defineRead({
     if (isRefusal(head)) return head;
     const content = await found.helm.content(head);
     if (isRefusal(content)) return content;
-    const merged = args.all ? mergedValues(content.defaults, content.values) : content.values;
+    const merged = args.all
+      ? await inSlices(() => mergedValuesSteps(content.defaults, content.values))
+      : content.values;
     const values = await found.helm.showValues(merged);
-    // Yield first, because formatting the answer walks all values again.
-    await yieldToEventLoop();
-    return { title: `Values of ${found.title}, revision ${head.revision}`, values };
+    const text = await inSlices(() => exactYamlSteps(values));
+    return { title: `Values of ${found.title}, revision ${head.revision}`, text };
   },
-  // `showValues` has masked them.
-  answer: ({ title, values }, { release }) => textMessage(title, `${release}-values.yaml`, exactYaml(values)),
+  answer: ({ title, text }, { release }) => textMessage(title, `${release}-values.yaml`, text),
 });

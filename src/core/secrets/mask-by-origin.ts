@@ -1,10 +1,11 @@
 // Masks objects for display. It hides more of what a cluster stores than of what a requester wrote, which approvers must read.
+import type { Steps } from "../async/steps.ts";
 import type { Json } from "../json/json.ts";
 import { formatSpans } from "./file-formats.ts";
 import { isRandom, randomSpans } from "./random-values.ts";
 import { commandStart, isMessage } from "./readable-values.ts";
 import { assignmentSpans } from "./secret-assignments.ts";
-import { type MaskLeaf, maskFields } from "./secret-fields.ts";
+import { type MaskLeaf, maskFields, maskFieldsSteps } from "./secret-fields.ts";
 import { isPlainName, type Mask } from "./secret-names.ts";
 import { maskShapes } from "./secret-shapes.ts";
 import { maskSpans, type Span } from "./secret-spans.ts";
@@ -15,6 +16,13 @@ import { isAuthMode } from "./switch-words.ts";
 type IsStored = (secret: string, place: string) => boolean;
 
 export const maskStored = <T extends Json>(value: T, mask: Mask): T => maskByOrigin(value, mask, () => true);
+
+export const maskStoredSteps = <T extends Json>(value: T, mask: Mask): Steps<T> =>
+  maskFieldsSteps(
+    value,
+    mask,
+    leafMask(mask, () => true),
+  );
 
 /** `after` counts as the requester's, apart from the secrets that `before` has in the same place. */
 export function maskSides<B extends Json, A extends Json>(before: B, after: A, mask: Mask) {

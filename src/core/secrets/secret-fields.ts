@@ -1,7 +1,9 @@
 // Masks the secrets in any object: values under secret names or after secret flags, and secrets inside texts.
 
 import type { V1Container, V1EnvVar, V1KeyToPath } from "@kubernetes/client-node";
-import { type Json, type JsonObject, mapValues } from "../json/json.ts";
+import { atOnce, mapSteps, type Steps } from "../async/steps.ts";
+import type { Json, JsonObject } from "../json/json.ts";
+import { mapValuesSteps } from "../json/json-steps.ts";
 import { isJsonObject, type Kube, listAt, textAt } from "../kube/fields.ts";
 import {
   isHarmless,
@@ -33,12 +35,16 @@ interface Place {
  * so rules for display belong in `mask-by-origin.ts`.
  */
 export function maskFields<T extends Json>(value: T, mask: Mask, maskLeaf?: MaskLeaf): T {
-  const byName: MaskLeaf = (text, { hasSecretName }) =>
-    hasSecretName ? mask(text, "assigned secret") : maskText(text, "config", mask);
-  return maskValue(value, { name: "", within: "plain", mask: maskLeaf ?? byName }) as T;
+  return atOnce(maskFieldsSteps(value, mask, maskLeaf));
 }
 
-function maskValue(value: Json, place: Place): Json {
+export function maskFieldsSteps<T extends Json>(value: T, mask: Mask, maskLeaf?: MaskLeaf): Steps<T> {
+  const byName: MaskLeaf = (text, { hasSecretName }) =>
+    hasSecretName ? mask(text, "assigned secret") : maskText(text, "config", mask);
+  return maskValue(value, { name: "", within: "plain", mask: maskLeaf ?? byName }) as Steps<T>;
+}
+
+function maskValue(value: Json, place: Place): Steps<Json> {
   if (Array.isArray(value)) return maskList(listAt(value), place, []);
   if (isJsonObject(value)) return maskMap(value, place);
   if (typeof value !== "string" && typeof value !== "number") return value;
@@ -59,13 +65,13 @@ function isSecret(value: string | number, { name, within }: Place): boolean {
   return within === "secrets" && !isSecretMetadata(name) && !isSmallNumber && !isHarmless(text);
 }
 
-function maskMap(map: Kube<Entry>, { name, within: outer, mask }: Place): JsonObject {
+function maskMap(map: Kube<Entry>, { name, within: outer, mask }: Place): Steps<JsonObject> {
   const within = isReferenceName(name)
     ? "reference"
     : outer === "secrets" || isSecretMapName(name)
       ? "secrets"
       : "plain";
-  return mapValues(map, (item, key) => {
+  return mapValuesSteps(map, (item, key) => {
     const place: Place = {
       name: effectiveName(key, map),
       within: namesEntry(key, map, name) ? "reference" : within,
@@ -99,10 +105,10 @@ function isSelector(map: Kube<Entry>): boolean {
   return hasOnlyItsFields && "name" in map && isPlainName(textAt(map, "key"));
 }
 
-function maskList(items: readonly Json[], place: Place, command: readonly Json[]): readonly Json[] {
+function maskList(items: readonly Json[], place: Place, command: readonly Json[]): Steps<readonly Json[]> {
   const read = optionReader();
   for (const word of command) read(textAt(word));
-  return items.map((item, index) => {
+  const maskItem = (item: Json, index: number): Steps<Json> => {
     if (typeof item === "object" || typeof item === "boolean") return maskValue(item, place);
     const word = String(item);
     // Fields such as `imagePullSecrets` list only names.
@@ -111,7 +117,8 @@ function maskList(items: readonly Json[], place: Place, command: readonly Json[]
     const offset = inOption === -1 ? secretOffset(word, textAt(items[index - 1] ?? command.at(-1))) : inOption;
     if (offset === -1 || isHarmless(word.slice(offset))) return maskValue(item, place);
     return word.slice(0, offset) + place.mask(word.slice(offset), { name: "", hasSecretName: true });
-  });
+  };
+  return mapSteps(items, maskItem, (masked: Json[]) => masked);
 }
 
 /** One argument is one value, including any spaces and quotes. Returns -1 if the argument as a whole is not a secret. */

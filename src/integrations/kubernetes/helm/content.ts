@@ -2,8 +2,10 @@
 
 import { createHmac } from "node:crypto";
 import { timeSlices } from "../../../core/async/event-loop.ts";
+import { afterSteps, atOnce, inSlices, type Steps } from "../../../core/async/steps.ts";
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { canonicalJsonSteps } from "../../../core/json/json-steps.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { ReleaseContent, ReleaseHook, RevisionSummary } from "../../../core/ports/helm.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
@@ -32,11 +34,15 @@ export function revisionSummary(release: JsonObject): RevisionSummary {
 
 /** The fingerprint is an HMAC, so that nobody can guess a secret value from it. */
 export function fingerprintOf(release: JsonObject, key: Uint8Array): string {
+  return atOnce(fingerprintSteps(release, key));
+}
+
+function fingerprintSteps(release: JsonObject, key: Uint8Array): Steps<string> {
   const hooks = listAt(release, "hooks").map((hook) =>
     canonicalJson([textAt(hook, "manifest"), listAt(hook, "events")]),
   );
   const content = [textAt(release, "manifest"), hooks.sort(), mapAt(release, "config")];
-  return createHmac("sha256", key).update(canonicalJson(content)).digest("hex");
+  return afterSteps(canonicalJsonSteps(content), (text) => createHmac("sha256", key).update(text).digest("hex"));
 }
 
 export const upgradeFingerprint = (release: JsonObject, key: Uint8Array): string =>
@@ -46,9 +52,10 @@ export async function releaseContent(release: JsonObject, context: UnpackContext
   const pause = timeSlices();
   const values = mapAt(release, "config");
   const defaults = mapAt(release, "chart", "values");
-  for (const value of findSecretValues(values, defaults))
+  for (const value of await findSecretValues(values, defaults)) {
     context.known.learn({ apiVersion: "v1", kind: "Secret", stringData: { value } });
-  await pause();
+    await pause();
+  }
   const objects = await parseObjects(textAt(release, "manifest"), context);
   if (isRefusal(objects)) return objects;
   const hooks: ReleaseHook[] = [];
@@ -58,7 +65,9 @@ export async function releaseContent(release: JsonObject, context: UnpackContext
     const hookFields = { events: listAt(hook, "events").map(String), phase: textAt(hook, "last_run", "phase") };
     hooks.push(...hookObjects.map((object) => ({ object, ...hookFields })));
   }
-  const fingerprint = fingerprintOf(release, context.key);
+  const fingerprint = await inSlices(() => fingerprintSteps(release, context.key));
+  const ofUpgrade =
+    hooks.length === 0 ? fingerprint : await inSlices(() => fingerprintSteps(withoutIdleHooks(release), context.key));
   return {
     ...revisionSummary(release),
     objects,
@@ -66,7 +75,7 @@ export async function releaseContent(release: JsonObject, context: UnpackContext
     values,
     defaults,
     fingerprint,
-    upgradeFingerprint: hooks.length === 0 ? fingerprint : upgradeFingerprint(release, context.key),
+    upgradeFingerprint: ofUpgrade,
     version: textAt(release, "chart", "metadata", "version").slice(0, 130),
     isServerSide: release.apply_method === "ssa",
     hasCrds: listAt(release, "chart", "files").some((file) => textAt(file, "name").startsWith("crds/")),

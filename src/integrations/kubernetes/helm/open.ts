@@ -1,6 +1,6 @@
 // Implements the Helm port for one cluster and one caller.
 
-import { yieldToEventLoop } from "../../../core/async/event-loop.ts";
+import { inSlices } from "../../../core/async/steps.ts";
 import { isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { ChartRepository } from "../../../core/ports/chart-repositories.ts";
 import type { Helm, HelmRun, RenderedRelease, RevisionHead, UpgradeSpec } from "../../../core/ports/helm.ts";
@@ -12,7 +12,7 @@ import {
   revisionAfter,
 } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { maskStored } from "../../../core/secrets/mask-by-origin.ts";
+import { maskStoredSteps } from "../../../core/secrets/mask-by-origin.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { assignedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagMask } from "../../../kubernetes/redact.ts";
@@ -66,11 +66,8 @@ export function openHelm(parts: HelmParts): Helm {
     // Diffs hide the rest, since they know what was typed.
     show: (object) => known.hide(redactObject(object, key, maskFields)),
     async showValues(values) {
-      // Each of these steps walks all values.
-      await yieldToEventLoop();
-      const tagged = maskStored(values, tagMask(key, ""));
-      await yieldToEventLoop();
-      return known.hide(tagged);
+      const tagged = await inSlices(() => maskStoredSteps(values, tagMask(key, "")));
+      return known.hideInSlices(tagged);
     },
     checkProgram: () => (findHelm(parts.searchPath) === null ? noHelmRefusal() : null),
     render: (head, request) => render(renderParts, head, request),

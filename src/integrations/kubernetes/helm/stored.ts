@@ -1,6 +1,7 @@
 // Reads the Secrets in which Helm stores revisions.
 // Lists ask for metadata only, so a long history costs little.
 
+import { timeSlices } from "../../../core/async/event-loop.ts";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { requestAnnotation } from "../../../core/kube/kube.ts";
 import type { RevisionHead } from "../../../core/ports/helm.ts";
@@ -79,11 +80,14 @@ export async function storedRelease(
 ): Promise<JsonObject | Refusal> {
   const body = await api.get(`${secretsPath(namespace)}/${encodeURIComponent(releaseSecretName(name, revision))}`);
   if (isRefusal(body)) return body;
+  const pause = timeSlices();
   const read = readHelmRelease(textAt(body, "data", "release"));
+  await pause();
   const release = read.kind === "json" ? mapAt(read.value) : null;
   // No real release has a `kind`. One that has could be mistaken for a refusal.
   if (release?.name === name && release.namespace === namespace && !("kind" in release)) {
     const isRounded = /[:,[]-?\d{16}/.test(JSON.stringify(mapAt(release, "config")));
+    await pause();
     return { ...release, configDigits: isRounded ? readValuesWithDigits(textAt(body, "data", "release")) : {} };
   }
   const problem =
