@@ -11,26 +11,23 @@ import { atMost, type Figure } from "./figure.ts";
 
 type Work = Readonly<Record<"calls" | "queries" | "statements" | "cpuMs", number>>;
 
-/** What an idle bot of commit 2cc7021 does in a window, whatever the number of workloads. */
-const released = { calls: 0, queries: 0, statements: 210 } as const;
+/** What an idle bot may do in a window, whatever the number of workloads. */
+const whenIdle = { calls: 0, queries: 0, statements: 210 } as const;
 const counted = { calls: "cluster-calls", queries: "metrics-calls", statements: "store-calls" } as const;
 
 export async function measure(): Promise<readonly Figure[]> {
   const few = await run(50);
   const many = await run(500);
-  const compare = (key: keyof Work, name: string, unit: string): readonly Figure[] => [
-    { name: `after-change.${name}.50`, value: few.checked[key], unit },
-    { name: `after-change.${name}.500`, value: many.checked[key], unit },
-    {
-      name: `after-change.${name}.against`,
-      value: many.checked[key] / few.checked[key],
-      unit: "ratio",
-      bound: atMost(10),
-      decides: unit === "count",
-    },
-  ];
+  const compare = (key: keyof Work, name: string, unit: string): readonly Figure[] => {
+    const ratio = { name: `after-change.${name}.against`, value: many.checked[key] / few.checked[key], unit: "ratio" };
+    return [
+      { name: `after-change.${name}.50`, value: few.checked[key], unit },
+      { name: `after-change.${name}.500`, value: many.checked[key], unit },
+      unit === "count" ? { ...ratio, bound: atMost(10), decides: true } : ratio,
+    ];
+  };
   return [
-    ...Object.entries(released).map(([key, bound]) => ({
+    ...Object.entries(whenIdle).map(([key, bound]) => ({
       name: `after-change.unchanged.${key}`,
       value: many.unchanged[key as keyof Work],
       unit: "count",

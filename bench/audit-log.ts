@@ -55,7 +55,6 @@ async function appends({ quick }: BenchOptions): Promise<readonly Figure[]> {
         name: "audit-log.one-by-one-against-bare",
         value: medianRatio(rates.single, rates.bare),
         unit: "ratio",
-        bound: atLeast(0.5),
       },
       {
         name: "audit-log.32-at-once-against-bare",

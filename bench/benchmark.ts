@@ -236,7 +236,7 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "last-release",
-    summary: "CPU of the start and of a change, against release 3770f88",
+    summary: "CPU of the start, of a status and of a change, and idle memory, against release 3770f88",
     load: async () => (await import("./last-release.ts")).measure,
   },
 ];

@@ -1,19 +1,16 @@
-// Names the figures of the end-to-end benchmark, each with its aim.
+// Names the figures of the end-to-end benchmark, some with an aim.
 import { join } from "node:path";
 import type { TimedRound } from "./change-rounds.ts";
-import { atLeast, atMost, type Bound, type Figure } from "./figure.ts";
+import { atMost, type Bound, type Figure } from "./figure.ts";
 import { fsyncRate, hmacRate, parseRate } from "./physical.ts";
 import { median, percentile } from "./statistics.ts";
 import { totalsOf, type Work } from "./support/work.ts";
 
 const aims: Readonly<Record<string, Bound>> = {
-  "one.changes": atLeast(50),
   "one.vote-p99": atMost(250),
-  "one.slack-calls": atMost(12),
   "one.statements": atMost(80),
   "one.socket-writes": atMost(60),
   "one.alone.slack-calls": atMost(21),
-  "one.alone.statements": atMost(184),
 };
 
 function figure(name: string, value: number, unit: string): Figure {

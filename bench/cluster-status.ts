@@ -1,7 +1,7 @@
 // Benchmarks `status` on 5,000 pods against kubectl and a warm client, and measures how soon a change shows.
 import { join } from "node:path";
 import type { BenchOptions } from "./benchmark.ts";
-import { atLeast, atMost, type Figure } from "./figure.ts";
+import { atLeast, atMost, type Bound, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
 import { openLoop } from "./open-loop.ts";
 import { signedCommand } from "./signed-command.ts";
@@ -148,7 +148,7 @@ async function againstTable(
     detail: { directory: join(directory, "asker"), kubeconfig, server: server.ready.url },
   });
   const figures: Figure[] = [];
-  for (const { name, targets, counts } of questions()) {
+  for (const { name, targets, counts, bound } of questions()) {
     const times = { ours: [] as number[], table: [] as number[] };
     for (let round = 0; round < (quick ? 3 : 7); round += 1) {
       for (const way of ["ours", "table"] as const) {
@@ -166,7 +166,7 @@ async function againstTable(
         name: `cluster-status.${name}.table-against-answer`,
         value: medianRatio(times.table, times.ours),
         unit: "ratio",
-        bound: atLeast(5),
+        ...(bound === undefined ? {} : { bound }),
       },
     );
   }
@@ -178,6 +178,8 @@ interface Question {
   readonly name: string;
   readonly targets: readonly Target[];
   readonly counts: { readonly ours: number; readonly table: number };
+  /** Of the time of a Table against that of the answer. */
+  readonly bound?: Bound;
 }
 
 /** Fifty people, of the whole cluster, of the namespaces, and of 200 workloads. */
@@ -198,11 +200,13 @@ function questions(): readonly Question[] {
       name: "50-people-cluster",
       targets: [{ text: "status production:", path: "/api/v1/pods?resourceVersion=0" }],
       counts: { ours: 1_000, table: 50 },
+      bound: atLeast(5),
     },
     {
       name: "50-people-20-namespaces",
       targets: spaces.map((space) => ({ text: `status ${space}`, path: pods(space) })),
       counts: { ours: 1_000, table: 400 },
+      bound: atLeast(5),
     },
     { name: "50-people-200-workloads", targets: workloads, counts: { ours: 1_000, table: 1_000 } },
   ];

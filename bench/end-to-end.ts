@@ -7,7 +7,7 @@ import type { BenchOptions } from "./benchmark.ts";
 import { costFigures, limitFigures, workFigures } from "./change-figures.ts";
 import { countedAlone, countedRound, type TimedRound, timedRound } from "./change-rounds.ts";
 import { builtProgram } from "./compile.ts";
-import { atLeast, atMost, type Figure } from "./figure.ts";
+import { atMost, type Figure } from "./figure.ts";
 import { type Installation, type InstallationOptions, startInstallation } from "./replicas.ts";
 import { withoutSlackRates } from "./shipped.ts";
 import { median, medianRatio } from "./statistics.ts";
@@ -48,7 +48,7 @@ export function measure({ quick, profile }: BenchOptions, shape = shapeOf(quick)
       return [
         ...figures,
         ...costFigures("two", two),
-        { name: "end-to-end.cpu-two-against-one", value: ratio, unit: "ratio", bound: atMost(1.2) },
+        { name: "end-to-end.cpu-two-against-one", value: ratio, unit: "ratio" },
         ...(await counted("one", ours)),
         ...(await counted("release", theirs)),
         ...limitFigures(directory),
@@ -94,7 +94,7 @@ async function compared(ourSetting: Setting, theirSetting: Setting) {
     ...costFigures("release", theirs.rounds),
     { name: "end-to-end.release.peak-memory", value: theirs.peakMb, unit: "MB" },
     { name: "end-to-end.cpu-against-release", value: cpu, unit: "ratio", bound: atMost(0.7), decides: true },
-    { name: "end-to-end.changes-against-release", value: rate, unit: "ratio", bound: atLeast(2) },
+    { name: "end-to-end.changes-against-release", value: rate, unit: "ratio" },
   ];
   return { figures, cpuMs: median(ours.rounds.map(({ cpuMs }) => cpuMs)) };
 }

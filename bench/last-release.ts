@@ -1,4 +1,4 @@
-// Measures the CPU of a change and of the start, and idle memory, against the last release, so that none grows unnoticed.
+// Measures the CPU of the start, a `status` and a change, and idle memory, against the last release, so that none grows unnoticed.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { programOf } from "../test/released/program.ts";
@@ -12,6 +12,7 @@ import { atMost, type Figure } from "./figure.ts";
 import { withoutSlackRates } from "./shipped.ts";
 import { idleMs, type Start, startOf } from "./start-up.ts";
 import { median, medianRatio } from "./statistics.ts";
+import { playInTurns, startBot, warmUp } from "./status-load.ts";
 import { inTemporaryDirectory, withTeardown } from "./temporary.ts";
 
 /** Something of today's program, and the same of the release. */
@@ -20,23 +21,37 @@ interface Both<T> {
   readonly theirs: T;
 }
 
+const statusesPerSecond = 200;
+
 export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
   return withTeardown(async (t) => {
     const programs = { ours: await builtProgram(), theirs: await programOf(t, releaseIn(lastRelease)) };
 
     const start = await costOfStarts(programs, quick ? 3 : 10);
+    const status = await cpuOfStatus(programs, quick);
     const change = await cpuOfChanges(programs, quick);
 
-    return [...figuresOf("start", start.cpuMs), ...memoryFigures(start.idleMb), ...figuresOf("change", change)];
+    return [
+      ...figuresOf("start", start.cpuMs, 1.05),
+      ...memoryFigures(start.idleMb),
+      ...figuresOf("status", status, 1.1),
+      ...figuresOf("change", change, 1.05),
+    ];
   });
 }
 
-function figuresOf(subject: string, { ours, theirs }: Both<readonly number[]>): readonly Figure[] {
+function figuresOf(subject: string, { ours, theirs }: Both<readonly number[]>, maxRatio: number): readonly Figure[] {
   const name = `last-release.${subject}`;
   return [
     { name: `${name}.cpu`, value: median(ours), unit: "ms" },
     { name: `${name}.cpu-of-release`, value: median(theirs), unit: "ms" },
-    { name: `${name}.against`, value: medianRatio(ours, theirs), unit: "ratio", bound: atMost(1.05), decides: true },
+    {
+      name: `${name}.against`,
+      value: medianRatio(ours, theirs),
+      unit: "ratio",
+      bound: atMost(maxRatio),
+      decides: true,
+    },
   ];
 }
 
@@ -77,6 +92,17 @@ async function costOfStart(start: Start): Promise<StartCost<number>> {
   const { rssBytes } = await started.usage();
   await started.stop();
   return { cpuMs: cpuMicros / 1_000, idleMb: rssBytes / 1_000_000 };
+}
+
+function cpuOfStatus(programs: Both<string>, quick: boolean): Promise<Both<number[]>> {
+  return withTeardown(async (t) => {
+    const bots = [await startBot(t, "ours", programs.ours), await startBot(t, "theirs", programs.theirs)];
+    await warmUp(bots, quick);
+    const played = await playInTurns(bots, statusesPerSecond, quick);
+
+    const cpuMsOf = (side: string): number[] => (played.get(side) ?? []).map(({ cpuMicros }) => cpuMicros / 1_000);
+    return { ours: cpuMsOf("ours"), theirs: cpuMsOf("theirs") };
+  });
 }
 
 function cpuOfChanges(programs: Both<string>, quick: boolean): Promise<Both<number[]>> {

@@ -45,6 +45,8 @@ function formatMissed(figures: Results["figures"]): string {
       ? []
       : `| \`${name}\` | ${formatNumber(value)} | ${bound.kind.replace("-", " ")} ${formatNumber(bound.value)} | ${unit} |`,
   );
+  if (rows.length === 0) return "\nThe saved results meet every bound.\n\n";
+
   return ["", "| figure | measured | aim | unit |", "|---|--:|---|---|", ...rows, "", ""].join("\n");
 }
 

@@ -23,6 +23,15 @@ test("a quote gets the saved value with three significant digits, and an unknown
   assert.throws(() => withFigures("1<!-- a.gone -->", saved), /a\.gone is quoted, but is not in bench\/results\.json/);
 });
 
+test("the list of missed aims has a row for each, or says that there is none", () => {
+  const listOf = (met: boolean): string => {
+    const figure = { name: "a.time", value: 2, unit: "ms", bound: { kind: "at-most", value: 1 }, met } as const;
+    return withFigures("<!-- missed -->\nold\n<!-- /missed -->", { runs: {}, figures: [figure] });
+  };
+  assert.match(listOf(false), /^\| `a\.time` \| 2 \| at most 1 \| ms \|$/m);
+  assert.equal(listOf(true), "<!-- missed -->\n\nThe saved results meet every bound.\n\n<!-- /missed -->");
+});
+
 test("a figure stands once, apart from the README's headlines", () => {
   const names = quotingPages.filter((page) => page !== "README.md").flatMap((page) => quotedNames(read(page)));
   assert.deepEqual(
