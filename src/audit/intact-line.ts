@@ -15,7 +15,8 @@ const hashLength = "sha256:".length + 64;
 
 // In valid JSON, both patterns can only match fields of the record itself, since each reaches to one of its ends.
 const firstFields = /^\{"actor":(?:null|\{[^{}]*\}),"at":\d+,"channel":(?:null|"[\w-]*"),"code":"([\w.-]+)"/;
-const fieldsAfterHash = /^","outcome":"\w+","previous":"([\w:]+)","request":(?:null|"[\w-]+"),"seq":(\d+),"version":\w+\}$/;
+const fieldsAfterHash =
+  /^","outcome":"\w+","previous":"([\w:]+)","request":(?:null|"[\w-]+"),"seq":(\d+),"version":\w+\}$/;
 
 /** Returns its fields only if the line is a canonical record that matches its own hash. Null says nothing. */
 export function readIntactLine(line: string): IntactLine | null {

@@ -5,7 +5,7 @@ import type { AuditRecord } from "../core/records/audit.ts";
 import { BlockTree, blockRecords, LogAlteredError, type ReadLeaves } from "./block-tree.ts";
 import { type CachedTree, treeSize } from "./cached-tree.ts";
 import { chainStart } from "./chain.ts";
-import { firstPosition, type LogPosition, positionAfter, readEntry, prunedLeaf } from "./entry.ts";
+import { firstPosition, type LogPosition, positionAfter, prunedLeaf, readEntry } from "./entry.ts";
 import type { Verifier } from "./note.ts";
 import { Coverage } from "./pruning/coverage.ts";
 import { leafHash } from "./tree.ts";

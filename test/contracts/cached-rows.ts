@@ -84,6 +84,25 @@ export function cachedRowRules(rule: Rule): void {
     );
   });
 
+  rule("a delivery that is looked up along with a request counts once, and not if its work fails", async (store) => {
+    const [first, second] = [sampleRequest(), { ...sampleRequest(), id: requestId("2") }];
+    await store.transact((tx) => Promise.all([tx.requests.insert(first), tx.requests.insert(second)]));
+    const deliver = (deliveryKey: string, { id } = first, fails = false): Promise<boolean | "failed"> => {
+      const work = async (tx: Tx): Promise<boolean> => {
+        await tx.requests.get(id);
+        const isFirst = await tx.seen.mark(deliveryKey, 2 ** 50);
+        if (fails) throw new Error("failed");
+        return isFirst;
+      };
+      return store.transact(work, { request: id, deliveryKey }).catch(() => "failed");
+    };
+
+    const together = [deliver("a"), deliver("b", second, true), deliver("a", second), deliver("b"), deliver("b")];
+    assert.deepEqual(await Promise.all(together), [true, "failed", false, true, false]);
+    assert.deepEqual(await Promise.all([deliver("c"), deliver("b", second), deliver("c")]), [true, false, false]);
+    assert.equal(await deliver("a"), false);
+  });
+
   rule("writes of one transaction to the same rows take effect in their order", async (store) => {
     const request = requestId("1");
     const job = { id: `digest:${request}:1`, kind: "digest", request, dueAt: 5 } as const;
