@@ -35,3 +35,19 @@ test("fifteen votes at once take hardly more round trips than one", async (t) =>
   assert.ok(writes <= 10, `${writes} writes to the socket`);
   assert.equal((await store.audit.head())?.seq, requests.length - 1);
 });
+
+test("urgent work is durable before the work that it overtook begins, and the oldest work is never overtaken", async (t) => {
+  const store = await storeAt(t, await freshDatabase(t));
+  const order: string[] = [];
+  const write = async (name: string, isUrgent: boolean): Promise<void> => {
+    const work = (tx: Tx) => {
+      order.push(name);
+      return tx.audit.append(sampleEvent());
+    };
+    await store.transact(work, { request: requestId("1"), isUrgent });
+    if (isUrgent) order.push(`${name} is durable`);
+  };
+
+  await Promise.all([write("oldest", false), write("job", false), write("first", true), write("second", true)]);
+  assert.deepEqual(order, ["oldest", "first", "second", "first is durable", "second is durable", "job"]);
+});

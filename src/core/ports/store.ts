@@ -25,11 +25,13 @@ import type { RecordingReads, RecordingWrites, ShellReads, ShellWrites } from ".
 import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
 import type { CookieCipher, WebSessionReads, WebSessionWrites } from "./web-sessions.ts";
 
-/** What a transaction will read, so that one query can serve several waiting ones. It changes no result. */
+/** What a transaction will read, so that one query can serve several waiting ones. */
 export interface ExpectedReads {
   readonly request: RequestId;
   /** A key that it will mark as seen. */
   readonly deliveryKey?: string | undefined;
+  /** A person waits for it in a form. It may overtake transactions that have not begun. */
+  readonly isUrgent?: boolean;
 }
 
 /**

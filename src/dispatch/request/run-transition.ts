@@ -113,7 +113,7 @@ async function applyStep<E extends LifecycleEvent>(
       await storeStep(deps, tx, { before: request, next: withLateDigestJob(next), now: context.now });
       return next;
     },
-    { request: id, deliveryKey: options.deliveryKey },
+    { request: id, deliveryKey: options.deliveryKey, isUrgent: event.kind === "vote" },
   );
 }
 

@@ -33,6 +33,8 @@ interface QueuedWork {
   readonly reads: ExpectedReads | undefined;
 }
 
+const isUrgent = ({ reads }: QueuedWork): boolean => reads?.isUrgent === true;
+
 interface FinishedWork extends Pick<QueuedWork, "fail"> {
   readonly settle: () => void;
 }
@@ -113,9 +115,12 @@ export class WriteQueue implements Writes {
     const done: FinishedWork[] = [];
     // In a read-only store every write fails its round, and must not take along work that only reads.
     const limit = this.#options.mode === "read-only" ? 1 : maxUnits;
+    let hasUrgent = false;
     for (let count = 0; count < limit && !round.isLost && !round.isGivenUp; count += 1) {
-      const next = this.#waiting.shift();
+      // The oldest work always begins a round, so that a flood of urgent work can't starve it.
+      const next: QueuedWork | undefined = count === 0 ? this.#waiting.shift() : this.#takeNext(hasUrgent);
       if (next === undefined) break;
+      hasUrgent ||= isUrgent(next);
       const work = new UnitOfWork(round, () =>
         [next, ...this.#waiting.slice(0, maxUnits)].flatMap(({ reads }) => reads ?? []),
       );
@@ -129,6 +134,13 @@ export class WriteQueue implements Writes {
       }
     }
     return done;
+  }
+
+  /** Urgent work goes first, and is then committed. It would otherwise wait for the round trips of all other work. */
+  #takeNext(hasUrgent: boolean): QueuedWork | undefined {
+    const urgent = this.#waiting.findIndex(isUrgent);
+    if (urgent !== -1) return this.#waiting.splice(urgent, 1)[0];
+    return hasUrgent ? undefined : this.#waiting.shift();
   }
 
   async #commit(round: Round, client: PoolClient, done: readonly FinishedWork[]): Promise<void> {
