@@ -1,7 +1,7 @@
 // Reads the Secrets in which Helm stores revisions.
 // Lists ask for metadata only, so a long history costs little.
 
-import { timeSlices } from "../../../core/async/event-loop.ts";
+import { timeSlices, yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { requestAnnotation } from "../../../core/kube/kube.ts";
 import type { RevisionHead } from "../../../core/ports/helm.ts";
@@ -80,6 +80,8 @@ export async function storedRelease(
 ): Promise<JsonObject | Refusal> {
   const body = await api.get(`${secretsPath(namespace)}/${encodeURIComponent(releaseSecretName(name, revision))}`);
   if (isRefusal(body)) return body;
+  // Right after an answer, a yield resumes in the same turn. From here on, each one lets timers and sockets run.
+  await yieldToEventLoop();
   const pause = timeSlices();
   const read = readHelmRelease(textAt(body, "data", "release"));
   await pause();
