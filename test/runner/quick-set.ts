@@ -45,6 +45,7 @@ export const slowFiles: readonly string[] = [
   "test/audit/checkpointer.test.ts",
   "test/audit/events.test.ts",
   "test/audit/evidence.test.ts",
+  "test/audit/intact-line.test.ts",
   "test/audit/pruned-proofs.test.ts",
   "test/audit/pruning-resume.test.ts",
   "test/audit/pruning.test.ts",
