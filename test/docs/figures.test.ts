@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { parse } from "yaml";
 import { benchmarks, soak } from "../../bench/benchmark.ts";
 import { quotedNames, quotingPages, readResults, withFigures } from "../../bench/quotes.ts";
 
@@ -57,6 +58,19 @@ test("the smallest memory that the sizing page advises holds an idle bot", () =>
   const advisedMi = Number(/^\| 100 \|.*\| (\d+) Mi,/m.exec(read("docs/operate/sizing.md"))?.[1]);
   const idleMb = results.figures.find(({ name }) => name === "start-up.idle-memory.countersign")?.value ?? Number.NaN;
   assert.ok(idleMb * 1e6 < advisedMi * 2 ** 20, `an idle bot takes ${idleMb} MB, and the page advises ${advisedMi} Mi`);
+});
+
+test("the chart's memory limit holds every measured peak of a running bot", () => {
+  const { resources } = parse(read("deploy/helm/countersign/values.yaml"));
+  const limitBytes = Number(/^(\d+)Gi$/.exec(resources.limits.memory)?.[1]) * 2 ** 30;
+  const peaks = results.figures.filter(({ name }) => /^(soak|limits\.\w+|end-to-end\.one)\.peak-memory$/.test(name));
+
+  assert.ok(peaks.some(({ name }) => name === "soak.peak-memory"));
+  // Some are in MB and some in Mi. The larger unit counts.
+  assert.deepEqual(
+    peaks.filter(({ value }) => !(value * 2 ** 20 < limitBytes)),
+    [],
+  );
 });
 
 test("bench/README.md gives the method of every benchmark", () => {
