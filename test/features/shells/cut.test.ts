@@ -105,6 +105,10 @@ test("an open shell", async (t) => {
 
   await t.test("is cut once another replica has taken it for dead", async () => {
     const shell = await open();
+    // Otherwise the write of its prompt can notice the loss before the lease's renewal does.
+    await clock.wait(2_000);
+    await testEnv.idle();
+
     await inStore((store) =>
       store.transact(async (tx) => tx.shells.put({ ...(await tx.shells.get(shell.id)), leaseUntil: 0 })),
     );
