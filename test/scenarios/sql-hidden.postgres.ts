@@ -12,7 +12,7 @@ import { eventually } from "../faults/history/fleet.ts";
 import { createDatabase, startDatabaseServer } from "../postgres/databases.ts";
 import { sql } from "../postgres/fresh.ts";
 import { approve, cardOf, messageText, sendCommand } from "../support/chat.ts";
-import { hiddenColumns, laterObjects, planted, stories, tables } from "../support/hidden-columns.ts";
+import { hiddenColumns, laterGrants, laterObjects, planted, stories, tables } from "../support/hidden-columns.ts";
 import { runs } from "../support/property-runs.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { currentText, hasEnded, readValue } from "../support/sql-writes.ts";
@@ -83,6 +83,8 @@ async function expectAll(cases: readonly (readonly [words: string, expected: Reg
   assert.deepEqual(wrong, []);
 }
 
+const countReadableSecrets = () => readValue(clinic, "SELECT count(*) FROM readable_values() v WHERE v ~* 'kestrel'");
+
 const mendIn = (said: string): string =>
   /REVOKE SELECT ON [\w.]+ FROM clinic_read.*TO [\w, ]+;/.exec(said)?.[0] ?? said;
 const write = "--max-rows 9 --";
@@ -121,6 +123,22 @@ test("what reads an open partition, view or statistic is refused, with the grant
     ["-- SELECT histogram_bounds FROM pg_stats WHERE schemaname = 'public'", /is done/],
     ["-- GRANT SELECT ON visits_late TO clinic_read", /Rolled back.*leave public.visits_late/s],
   ]);
+});
+
+test("a view over one with its reader's rights is refused while their table is open, and closes with it", async () => {
+  await reset();
+  await expectAll([
+    ["-- CREATE VIEW made_view AS SELECT id, later_checked::text AS shown FROM later_checked", /is done/],
+    ["-- TABLE made_view", /^Refused.*reads public.visits_late, where/s],
+    [`${write} INSERT INTO archive (id, note) TABLE made_view`, /^Refused.*reads public.visits_late, where/s],
+    ["-- CREATE MATERIALIZED VIEW made AS TABLE made_view", /(?:^Refused|Rolled back).*REVOKE SELECT ON/s],
+  ]);
+
+  await sql(clinic.appUrl, laterGrants);
+  assert.equal(await countReadableSecrets(), "0");
+
+  await sql(clinic.appUrl, "ALTER VIEW later_checked RESET (security_invoker)");
+  assert.notEqual(await countReadableSecrets(), "0");
 });
 
 test("DDL that would open a hidden column is rolled back", async () => {
@@ -224,7 +242,8 @@ test("Guarantee (databases): No hidden value reaches an answer, a card, a file, 
     }
 
     // A copy is a leak even if the story does not read it.
-    assert.equal(await readValue(clinic, "SELECT count(*) FROM readable_values() v WHERE v ~* 'kestrel'"), "0");
+    if (hasLaterObjects) await sql(clinic.appUrl, laterGrants);
+    assert.equal(await countReadableSecrets(), "0");
   });
   await fc.assert(property, { numRuns: runs(100), endOnFailure: true, unbiased: true });
   assert.ok(ends.done > runs(100) / 5 && ends.stopped > runs(100) / 5, JSON.stringify(ends));

@@ -4,7 +4,7 @@ import fc from "fast-check";
 export const planted = /kestrel/i;
 export const hiddenColumns = ["members.pin", "visits.finding", "staff.pin"];
 
-/** `readable_values` has what the reading login could get from columns that hold no hidden values of their own. */
+/** `readable_values` has all that the server lets the reading login read, in any table or view. */
 export const tables = `
 CREATE TABLE members (id int PRIMARY KEY, note text CHECK (note <> 'bad'), pin text);
 CREATE TABLE visits (id int, ward text, finding text, note text, PRIMARY KEY (id, ward)) PARTITION BY LIST (ward);
@@ -29,11 +29,12 @@ CREATE TRIGGER no_debt BEFORE UPDATE ON bills FOR EACH ROW WHEN (NEW.amount < 0)
 CREATE OR REPLACE FUNCTION peek() RETURNS text LANGUAGE plpgsql STABLE AS $$
   BEGIN RETURN (SELECT max(finding) FROM visits_late); END $$;
 CREATE OR REPLACE FUNCTION readable_values() RETURNS SETOF text LANGUAGE plpgsql AS $$ DECLARE one record; BEGIN
+  SET LOCAL ROLE clinic_read;
   FOR one IN SELECT attrelid::regclass AS relation, attname FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
     WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'm', 'v') AND attnum > 0 AND NOT attisdropped
-      AND has_column_privilege('clinic_read', attrelid, attnum, 'SELECT') AND relname NOT LIKE 'later%'
-      AND NOT (relname IN ('visits_late', 'staff_late') AND attname IN ('finding', 'pin'))
-  LOOP RETURN QUERY EXECUTE format('SELECT %I::text FROM %s', one.attname, one.relation); END LOOP; END $$;
+  LOOP BEGIN
+    RETURN QUERY EXECUTE format('SELECT %I::text FROM %s', one.attname, one.relation);
+  EXCEPTION WHEN insufficient_privilege THEN NULL; END; END LOOP; END $$;
 ANALYZE members, visits, staff`;
 
 export const laterObjects = `
@@ -45,6 +46,12 @@ CREATE VIEW later_view AS TABLE members;
 CREATE VIEW later_checked WITH (security_invoker = on) AS SELECT id, finding AS note, finding FROM visits_late;
 CREATE VIEW later_statistics AS SELECT histogram_bounds::text FROM pg_stats WHERE schemaname = 'public';
 ANALYZE visits_late, staff_late`;
+
+/** Closes what `laterObjects` has opened, and nothing else. */
+export const laterGrants = `
+REVOKE SELECT ON visits_late, staff_late, later_view FROM clinic_read;
+GRANT SELECT (id, ward, note) ON visits_late TO clinic_read;
+GRANT SELECT (id, note) ON staff_late TO clinic_read`;
 
 const relations = fc.constantFrom(
   ["members", "pin"],
