@@ -89,7 +89,8 @@ export async function buildQuestion(
   const undoSteps = plan.undoIfWorse?.questions ?? [];
   const timedSteps = (plan.timed?.questions ?? []).map(withName);
   const intent = command.verb === helmUpgradeVerb ? "apply" : invoked.action.intent;
-  const typedIntent = invoked.action.intent;
+  // An edit through Helm counts as all that its upgrade does, so the typed verb's exceptions don't hold for it.
+  const typedIntent = isEditViaHelm(plan) ? intent : invoked.action.intent;
   const planImplied = impliedByPlan(plan, { ...command, intent, typedIntent }, where.environmentOf).map(withName);
   const own = { ...command, ...scope, step: command.verb, verbKind: "change", implied: planImplied } as const;
   const typedSteps = [plan.typedAs ?? [], withUpgradeRisks(plan), asTypedUpgrade(plan, [own, ...otherSteps])]

@@ -154,6 +154,22 @@ test("a rule for a verb and a risk of the upgrade also holds when only the relea
   }
 });
 
+test("a rule for restarts holds for a new image through Helm as for its upgrade, and not for a patch or a promotion", () => {
+  const [generated = assert.fail()] = fc.sample(policies, 1);
+  const rules = [
+    makeRule("all", {}, { kind: "allow" }),
+    makeRule("no-restarts", { verbs: ["restart"], names: ["front"] }, { kind: "deny", reason: "No." }),
+  ];
+  const kindOf = ({ question }: Planned) => decidePolicy({ ...generated, rules, freezes: [] }, question).kind;
+
+  const way = ways.find(({ command }) => /^set image front .* --via helm$/.test(command)) ?? assert.fail();
+  const [patch, upgrade] = way.asked;
+  assert.deepEqual([patch, upgrade, way].map(kindOf), ["allow", "deny", "deny"]);
+
+  const promotions = ways.filter(({ command }) => command.startsWith("promote"));
+  assert.deepEqual(new Set(promotions.map(kindOf)), new Set(["allow"]));
+});
+
 test("each way has the risks of its direct commands, apart from those of their owner", () => {
   for (const way of ways)
     for (const { command, question } of [...way.asked, ...way.besides]) {
