@@ -87,7 +87,7 @@ test("grants to mapped cluster users", async (t) => {
     assert.match(await say(ana, `can-i grant <@${eve}> read-logs on shop`), /No: .*the user name of/);
     assert.match(await say(dev, "can-i grant me read-logs on shop --as token"), /No: .*a token needs a sign-in/);
     assert.match(await say(dev, "can-i grant me read-logs on shop for 30d"), /No: .*is too long/);
-    assert.match(await say(dev, "can-i grant me no-such on shop"), /No: There is no role/);
+    assert.match(await say(dev, "can-i grant me no-such on shop"), /There is no role/);
     assert.match(await say(dev, "can-i grant me read-logs on shop for 1h"), /Yes, after approval/);
   });
 

@@ -120,6 +120,7 @@ for (const [text, ...commands] of [
   ["set image checkout web=acme/web:2", "set image checkout CONTAINER=acme/web:2"],
   ["suspend website for 2h --cluster prodction", "suspend website for 2h --cluster production"],
   ["can-i rolback checkout", "can-i rollback on checkout"],
+  ["can-i grant me read-loxs on shop for 1h", "can-i grant on shop me read-logs for 1h"],
 ] as const)
   test(`/ops ${text} gives ${commands.join()}`, async () => {
     assert.deepEqual([...new Set((await refusalOf(text))?.commands)], commands);

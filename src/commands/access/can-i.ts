@@ -112,6 +112,9 @@ export const canI = defineRead({
     const obstacle = asksForGrant
       ? await checkMayReceive(ports, { ...command, places: question.places }, commandContext)
       : null;
+    // A mistyped role is a fault of the question. As a refusal, it gets the corrected command.
+    if (obstacle?.code === "no-such-role") return obstacle;
+
     const parties = {
       asker: commandContext.person,
       gains: question.beneficiary?.userId ?? null,
