@@ -59,7 +59,9 @@ export async function outcomeOf(
     return { how: "ran", commands: shown.slice(0, 1), text };
   const readAs = /That was read as\s+\/ops (.+)/.exec(text)?.[1];
   if (readAs !== undefined) return { how: "ran", commands: [readAs], text };
-  if (/^(Did you mean|That can mean|The bot (can't|opens no)|Here such|Of GitHub|Syncing an)/.test(answer.text))
+  if (
+    /^(Did you mean|That can mean|The bot can't|Chat (has|opens) no|Here such|Of GitHub|Syncing an)/.test(answer.text)
+  )
     return { how: "offered", commands: pressed, text };
   if (/If it has a typo/.test(text) || (isRefused && /Did you mean/.test(text) && pressed.length === 0))
     return { how: "named as a typo", commands: shown, text };
