@@ -8,6 +8,7 @@ import { inAscii } from "./ascii.ts";
 import { compactLibraries } from "./compact.ts";
 import { compiledSchema, isSchemaSection, schemaSections } from "./compiled-schema.ts";
 import { fewerChunks } from "./fewer-chunks.ts";
+import { withoutKubernetesModels } from "./kubernetes-models.ts";
 import {
   builtSource,
   httpByRequire,
@@ -15,6 +16,7 @@ import {
   lateLibraries,
   lateLoader,
   memoryLimiterOnly,
+  sharedLateFiles,
 } from "./late-libraries.ts";
 import { withoutSlackDebug } from "./slack-debug.ts";
 
@@ -76,6 +78,7 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
       lateLibraries(repository, late),
       httpByRequire,
       memoryLimiterOnly,
+      withoutKubernetesModels,
       withoutSlackDebug,
     ],
   });
@@ -94,7 +97,7 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
       // An ES module among them may ask where it is.
       define: { "import.meta.url": "lateFileUrl" },
       banner: { js: '"use strict"; const lateFileUrl = require("node:url").pathToFileURL(__filename).href;' },
-      plugins: [schemaSections],
+      plugins: [schemaSections, sharedLateFiles(late)],
     });
   // The schema's validators are generated code that nobody reads, and half of it is indentation and long names.
   const made = [program, await buildLate(libraries, false), await buildLate(sections, true)].map(

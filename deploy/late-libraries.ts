@@ -34,13 +34,13 @@ export const lateLoader = `const requireLate = (name) => requireFrom(${builtSour
 export const requireLate = (name: string): string => `requireLate(${JSON.stringify(name)})`;
 
 const namespace = "late-library";
+const filter = new RegExp(`^(${libraries.join("|").replaceAll(".", "\\.")})$`);
 
 /** Adds each library that it meets to `late`. */
 export function lateLibraries(repository: string, late: LateFiles): Plugin {
   return {
     name: "late-libraries",
     setup(building) {
-      const filter = new RegExp(`^(${libraries.join("|").replaceAll(".", "\\.")})$`);
       building.onResolve({ filter }, async ({ path, importer, resolveDir, pluginData }) => {
         if (pluginData === namespace) return undefined;
         // One copy serves those who import it and those who require it.
@@ -60,6 +60,22 @@ export function lateLibraries(repository: string, late: LateFiles): Plugin {
         return { namespace, path: name };
       });
       building.onLoad({ filter: /$/, namespace }, ({ path }) => ({ contents: standIn(path) }));
+    },
+  };
+}
+
+/** A late library that requires another gets that one's file, and not a copy of it. */
+export function sharedLateFiles(late: LateFiles): Plugin {
+  return {
+    name: "shared-late-files",
+    setup(building) {
+      building.onResolve({ filter }, async ({ path, kind, importer, resolveDir, pluginData }) => {
+        if (kind !== "require-call" || pluginData === namespace) return undefined;
+
+        const found = await building.resolve(path, { kind, importer, resolveDir, pluginData: namespace });
+        const name = [...late.keys()].find((one) => late.get(one) === found.path);
+        return name === undefined ? undefined : { path: `./${name}.cjs`, external: true };
+      });
     },
   };
 }

@@ -5,7 +5,15 @@ import { join } from "node:path";
 /** Of every package that one of the files is of; `files` are paths from `root`. Throws for a package without a licence. */
 export function noticesOf(root: string, files: readonly string[]): string {
   const notices = packageFolders(root, files).map(noticeOf);
-  return `Countersign contains these libraries.\n\n${[...new Set(notices)].join("\n")}`;
+
+  // Dozens of packages have the same long text, with the same copyright line.
+  const sections = notices.map(({ library, license, text }) => {
+    const first = notices.find((other) => other.text === text)?.library;
+    const isRepeated = text !== "" && first !== library;
+    const body = isRepeated ? `\nThe text is the same as that of ${first}, above.\n` : text;
+    return `${"-".repeat(80)}\n${library}, ${license}\n${body}`;
+  });
+  return `Countersign contains these libraries.\n\n${[...new Set(sections)].join("\n")}`;
 }
 
 /** The installed packages that the files belong to. */
@@ -19,7 +27,14 @@ function packageFolder(file: string): string | null {
   return /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? null;
 }
 
-function noticeOf(folder: string): string {
+interface Notice {
+  /** Its name and version. */
+  readonly library: string;
+  readonly license: string;
+  readonly text: string;
+}
+
+function noticeOf(folder: string): Notice {
   const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as {
     readonly name: string;
     readonly version: string;
@@ -30,7 +45,7 @@ function noticeOf(folder: string): string {
     .flatMap((one) => (statSync(join(folder, one)).isDirectory() ? within(folder, one) : [one]));
   if (files.length === 0 && license === undefined) throw new Error(`${name} says nowhere under which licence it is`);
   const text = files.map((file) => `\n${readFileSync(join(folder, file), "utf8").trim()}\n`).join("");
-  return `${"-".repeat(80)}\n${name} ${version}, ${license ?? "see below"}\n${text}${compiledIn(name)}`;
+  return { library: `${name} ${version}`, license: license ?? "see below", text: `${text}${compiledIn(name)}` };
 }
 
 /** These packages have only the licence of their wrapper, and not those of the C code in their WebAssembly. */
