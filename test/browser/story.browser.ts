@@ -45,7 +45,7 @@ test("a newcomer is greeted, and a rollback is asked for, countersigned by two, 
     const home = page.getByTestId("home");
     await home.getByText("Waiting for me").waitFor();
     await home.getByText(request).waitFor();
-    await home.getByText("Roll back checkout").waitFor();
+    await home.getByText(/Roll back checkout .* 42 to 41/).waitFor();
   });
   await slackPage.step("ben reads what exactly he would approve", async () => {
     await slackPage.openChannel("platform-approvals");
