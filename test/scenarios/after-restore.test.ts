@@ -129,6 +129,14 @@ test("Guarantee (audit): After a restore, changes are refused until a person acc
   assert.match(await accept(testEnv, "restore 000000000000"), /^refused: No restore waits/);
   assert.match(await accept(testEnv, `restore ${first}`), /No checkpoint shows how much/);
   await assertClearedEverywhere(here, "restore");
+
+  const announcements = () =>
+    testEnv.slack
+      .messages("#countersign-audit")
+      .map(({ blocks }) => JSON.stringify(blocks))
+      .filter((text) => /(?<!refused: )the store was restored from a backup/i.test(text));
+  // `idle` does not wait for the audit channel, and the next restore would lose what is unsent.
+  await testEnv.slack.waitUntil(() => announcements()[0], "the first restore in the audit channel");
   await stop(testEnv);
 
   // A second restore, and the checkpoints are lost too. It is accepted before the bot starts.
@@ -142,9 +150,8 @@ test("Guarantee (audit): After a restore, changes are refused until a person acc
   await requestAndComplete(testEnv, ana, scale);
   await testEnv.idle();
   // Both entries have the same number, and the audit channel must get both.
-  const posted = testEnv.slack.messages("#countersign-audit").map(({ blocks }) => JSON.stringify(blocks));
-  const announced = posted.filter((text) => /(?<!refused: )the store was restored from a backup/i.test(text));
-  assert.equal(announced.length, 2, announced.join("\n"));
+  await testEnv.slack.waitUntil(() => announcements()[1], "the second restore in the audit channel");
+  assert.equal(announcements().length, 2, announcements().join("\n"));
 });
 
 test("a volume snapshot ends the runs and schedules that it holds, and a second use of it does so again", async (t) => {
