@@ -58,3 +58,14 @@ test("Guarantee (sign-in): One's own passkeys need no rule, and another's need t
     assert.equal(answer("leads", [auditing], list(owner)), "allow");
   }
 });
+
+test("an exception for policy changes holds for the passkeys of those whom it names", () => {
+  const forAdmins = makeRule("admins", { verbs, ...inGroup("admins") }, needs(1, "security"), "policy");
+  assert.match(answer("admins", [byPlatform, forAdmins]), /^1 .*security$/);
+  assert.match(answer("interns", [byPlatform, forAdmins]), /^2 .*security$/);
+});
+
+test("a rule that replaces another for everybody does so for the passkey of a person who is denied", () => {
+  const forAll = makeRule("everybody", { verbs }, needs(1, "security"), "policy");
+  assert.match(answer("interns", [byPlatform, forAll, denyAll]), /^1 .*security$/);
+});

@@ -7,7 +7,7 @@ import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { requirementCovers } from "../../src/approvals/policy/steps.ts";
 import { requireEach, stricterRequirement } from "../../src/approvals/policy/strictest.ts";
-import { solveQuorum } from "../../src/approvals/quorum/counting-votes.ts";
+import { invalidVoteReason, solveQuorum } from "../../src/approvals/quorum/counting-votes.ts";
 import { findEligibleApprovers } from "../../src/approvals/quorum/eligible.ts";
 import { formatApprovalDemands } from "../../src/approvals/quorum/format-demands.ts";
 import { countingProofs } from "../../src/approvals/quorum/step-up.ts";
@@ -196,4 +196,23 @@ test("to drop a passkey, or to accept one for a sign-in, makes a policy easier",
     assert.equal(compareOutcomes([outcome(lenient), outcome(strict)])?.direction, "harder");
     assert.equal(requirementCovers(lenient, strict), false);
   }
+});
+
+function castBy(by: Person, proof: object = {}) {
+  const request = pending();
+  return ok(step(request, ballot(request, by, "approve", proof), linked)).request.votes[0] ?? assert.fail("no vote");
+}
+
+test("the removal of a key voids its approval, and leaves its denial", () => {
+  const vote = castBy(ann, signed(pending(), ann));
+  const removed = new Map([[ann.human, { ...eligibilityOf(ann), removedKey: "k" }]]);
+  assert.match(invalidVoteReason(pending(), vote, removed) ?? "", /passkey that was removed/);
+  assert.equal(invalidVoteReason(pending(), { ...vote, choice: "deny" }, removed), null);
+});
+
+test("the reason for voiding a vote names the proof that it lacks", () => {
+  const reasonUnder = (rule: Requirement) => invalidVoteReason(waiting(rule), castBy(ann), linked.eligibilities);
+  assert.equal(reasonUnder(plain), null);
+  assert.match(reasonUnder(byPasskey) ?? "", /without the passkey/);
+  assert.match(reasonUnder(bySignIn) ?? "", /without the fresh sign-in/);
 });

@@ -50,6 +50,7 @@ test("only a request whose earlier execution would be noticed may be approved ag
     ["it can't be decrypted", { isUnreadable: true }, false],
     ["it changes nothing that can be compared", { plan: { ...plan, changes: [] } }, false],
     ["it changes a setting", { plan: { ...plan, changes: [{ kind: "setting" }] } }, true],
+    ["it enrols a passkey", { plan: { ...plan, changes: [{ kind: "setting", setting: "passkey" }] } }, false],
     ["it has expired", { expiresAt: now }, false],
     ["it is a step of a run", { under: {} }, false],
     ["it is an automatic undo", { undoes: {} }, false],

@@ -125,3 +125,10 @@ test("a button on a message that is on record counts without a wait", async () =
   const card = await posted(`announce:${request.id}`);
   assert.equal(await isOwnButton({ ...deps, clock }, request, { userId: "ann", token: "", card }), true);
 });
+
+test("the public card of an open request counts only once the request itself has its position", async () => {
+  const request = { ...pending(), ...unrecorded, id: nextId() };
+  const card = await posted(cardKey(request));
+  assert.equal(await isOwnCard(deps, request, card), false);
+  assert.equal(await isOwnCard(deps, { ...request, card }, card), true);
+});
