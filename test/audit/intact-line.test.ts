@@ -88,3 +88,9 @@ test("fractions, control characters, and very long or deep details take the plai
     assert.equal(readEntry(line, firstPosition).kind, "whole");
   }
 });
+
+test("a text of up to 32,000 characters is recognised, and no longer one", () => {
+  const textOf = (length: number): string => JSON.stringify("a".repeat(length - 2));
+  assert.equal(isSurelyCanonical(textOf(32_000)), true);
+  assert.equal(isSurelyCanonical(textOf(32_001)), false);
+});
