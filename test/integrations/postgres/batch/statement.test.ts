@@ -1,6 +1,7 @@
 // Tests which statements run in batches, and how a range is added to them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { readMatching } from "../../../../src/integrations/postgres/batch/matching.ts";
 import { rangeCondition } from "../../../../src/integrations/postgres/batch/range.ts";
 import { readBatchStatement } from "../../../../src/integrations/postgres/batch/statement.ts";
 import { sqlParser } from "../../../../src/integrations/postgres/statements/index.ts";
@@ -39,4 +40,16 @@ test("a range within one tenant names that tenant, so that its index scan ends",
   const { text, values } = rangeCondition({ table: "t", key: ["a", "b"] }, { after: ["7", "1"], upTo: ["7", "9"] });
   assert.equal(text.replaceAll(/OPERATOR\(pg_catalog\.|[()"]/g, ""), "t.a = $1 AND t.b > $2 AND t.b <= $3");
   assert.deepEqual(values, ["7", "1", "9"]);
+});
+
+test("the rows that still match are counted with a join only if the statement has one", async () => {
+  for (const [text, source] of [
+    ["UPDATE t SET a = 1 FROM u WHERE b", 'FROM "t" WHERE EXISTS (SELECT FROM  u WHERE b)'],
+    ["UPDATE t SET a = 1 WHERE a IS DISTINCT FROM 1", 'FROM "t" WHERE a IS DISTINCT FROM 1'],
+    // In upper case this name is USING.
+    ["DELETE FROM t WHERE usıng", 'FROM "t" WHERE usıng'],
+  ]) {
+    const [statement] = await sqlParser.readStatements(text);
+    assert.equal(readMatching(statement.text).source, source);
+  }
 });
