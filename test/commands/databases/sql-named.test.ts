@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chooseSql } from "../../../src/commands/databases/sql/named.ts";
-import { checkQuery } from "../../../src/commands/databases/sql/named-check.ts";
+import { checkQuery, findBrokenQueries } from "../../../src/commands/databases/sql/named-check.ts";
+import { refuse } from "../../../src/core/refusal.ts";
 import { sqlParser } from "../../../src/integrations/postgres/statements/index.ts";
 import { shop } from "./shop.ts";
 
@@ -42,4 +43,24 @@ test("free SQL is refused together with a name or with values", async () => {
     const { code, message } = await choose(args);
     assert.deepEqual([code, message], ["bad-argument", "A name or KEY=VALUE can't go with SQL of your own."]);
   }
+});
+
+test("a named query is refused with --as-owner, since its entry fixes its role", async () => {
+  const choose = (asOwner) => chooseSql([named("read", "SELECT 1")], database, { query: "tidy", asOwner });
+  assert.equal((await choose(false)).source.name, "tidy");
+  assert.equal((await choose(true)).message, "The configuration fixes the role of tidy.");
+});
+
+test("a named query is checked for each of its databases, and for no other", async () => {
+  const refusal = refuse("sql-refused", "Not in billing.", "");
+  const readStatements = async (text, options) =>
+    options.entry.name === "billing" ? refusal : sqlParser.readStatements(text, options);
+  const databases = [shop, { ...shop, name: "billing" }];
+  const findBroken = (own) => {
+    const namedQueries = [{ ...named("read", "SELECT 1"), databases: own }];
+    return findBrokenQueries({ namedQueries, databases }, { readStatements });
+  };
+
+  assert.deepEqual(await findBroken(["shop"]), []);
+  assert.deepEqual(await findBroken(["shop", "billing"]), [{ name: "tidy", why: refusal.message }]);
 });

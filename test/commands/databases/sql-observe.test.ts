@@ -1,4 +1,4 @@
-// Tests that a database is asked about SQL only if the policy could permit it.
+// Tests that a database is asked about SQL only if the policy could permit it, and what its answer refuses.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { observeSql } from "../../../src/commands/databases/sql/observe.ts";
@@ -9,12 +9,12 @@ import { shop } from "./shop.ts";
 const write = "DELETE FROM orders WHERE id = 1";
 
 /** `logins` are those with which the database was asked. */
-async function observe(text, decision) {
+async function observe(text, decision, tables = []) {
   const logins = [];
   const inspect = async ({ login }) => {
     logins.push(login);
     return {
-      tables: [],
+      tables,
       effects: [],
       hiddenCode: [],
       findings: { hasTriggers: false, hasRowSecurity: false, hiddenFunctions: [] },
@@ -45,4 +45,12 @@ test("permitted SQL is inspected with its own login, and only a write tells of t
     const { observed, logins } = await observe(text, { kind: "allow" });
     assert.deepEqual([logins, observed.backup], [[login], backup]);
   }
+});
+
+test("a temporary table is refused if the catalog has a table of its name", async () => {
+  const text = "CREATE TEMP TABLE picked ON COMMIT DROP AS SELECT 1 AS id; DELETE FROM orders USING picked";
+  const foundAs = async (name) => (await observe(text, { kind: "allow" }, [{ name }])).observed;
+
+  assert.equal((await foundAs("picked")).input.hasTemporaryTables, true);
+  assert.match((await foundAs("public.picked")).message, /has the name of an existing table or view/);
 });
