@@ -89,7 +89,8 @@ export function findOwnKeyword(tokens: readonly Token[], wanted: "WHERE" | "FROM
   return tokens.find(({ kind, word }, index) => {
     depth += Number(word === "(") - Number(word === ")");
     const previous = tokens[index - 1]?.word;
-    const isClause = previous !== "." && !(word === "FROM" && previous === "DISTINCT");
+    const followsDistinct = previous === "DISTINCT" && tokens[index - 2]?.word !== ".";
+    const isClause = previous !== "." && !(word === "FROM" && followsDistinct);
     return depth === 0 && kind === "keyword" && word === wanted && isClause;
   });
 }

@@ -45,6 +45,7 @@ test("a range within one tenant names that tenant, so that its index scan ends",
 test("the rows that still match are counted with a join only if the statement has one", async () => {
   for (const [text, source] of [
     ["UPDATE t SET a = 1 FROM u WHERE b", 'FROM "t" WHERE EXISTS (SELECT FROM  u WHERE b)'],
+    ["UPDATE t SET a = u.distinct FROM u WHERE b", 'FROM "t" WHERE EXISTS (SELECT FROM  u WHERE b)'],
     ["UPDATE t SET a = 1 WHERE a IS DISTINCT FROM 1", 'FROM "t" WHERE a IS DISTINCT FROM 1'],
     // In upper case this name is USING.
     ["DELETE FROM t WHERE usıng", 'FROM "t" WHERE usıng'],
