@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { message } from "../../src/core/messages/message.ts";
-import { isRefusal, refuse } from "../../src/core/refusal.ts";
+import { detailOf, isRefusal, refuse } from "../../src/core/refusal.ts";
 import { runImmediate } from "../../src/dispatch/handle-own.ts";
 import { questionOfImmediate } from "../../src/dispatch/plan/read-question.ts";
 import { start } from "../approvals/make.ts";
@@ -44,4 +44,21 @@ test("a typed word that is no field of a verb's form does not keep the form from
   const handling = fakeHandling();
   const command = await resolve(handling, "incident service checkout", { form: async () => ({ title: "Service" }) });
   assert.equal((await runImmediate(handling, command)).kind, "form");
+});
+
+test("an answer that repeats an announcement is left out only for a sender who sees the channel", async () => {
+  const run = async () => ({ ...message("Done.", []), repeats: "C1" });
+  const answerTo = async (origin: object) => {
+    const handling = fakeHandling();
+    const command = await resolve(handling, "incident service checkout", { run });
+    return runImmediate(handling, { ...command, input: inputOf(command.input.text, origin) });
+  };
+
+  assert.equal((await answerTo({})).kind, "nothing");
+  assert.equal((await answerTo({ surface: "form" })).kind, "message");
+  assert.equal((await answerTo({ threadTs: "1.1" })).kind, "message");
+
+  const { refusal } = await answerTo({ web: { kind: "cookie" } });
+  const confirmed = detailOf(refusal, "proof").demands;
+  assert.equal((await answerTo({ web: { kind: "passkey", confirmed } })).kind, "message");
 });

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
-import { offerMessage, useOffer } from "../../src/dispatch/message-offer.ts";
+import { notice } from "../../src/core/messages/notice.ts";
+import { isMessageOffer, offerMessage, useOffer } from "../../src/dispatch/message-offer.ts";
 
 test("an offer holds only for its author, its channel and its unchanged message", async () => {
   const keys = new Set<string>();
@@ -24,4 +25,15 @@ test("an offer holds only for its author, its channel and its unchanged message"
     assert.equal((await useOffer(deps, { ...input, ...other }, token))?.kind, "refusal", JSON.stringify(other));
 
   assert.equal(await useOffer(deps, input, token), null);
+});
+
+test("an answer is an offer only if it has the button that runs the message", () => {
+  const withButton = (action) => ({
+    kind: "message",
+    message: notice("wait", ["Run it?"], [{ action, label: "Run", value: "" }]),
+  });
+
+  assert.equal(isMessageOffer(withButton("run-late")), true);
+  assert.equal(isMessageOffer(withButton("run-command")), false);
+  assert.equal(isMessageOffer({ kind: "nothing" }), false);
 });

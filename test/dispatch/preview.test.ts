@@ -87,3 +87,13 @@ test("a planning reads an object once, but a Secret or what was refused each tim
   assert.equal(await readsOf("Secret", asSent()), 2);
   assert.equal(await readsOf("ConfigMap", refuse("cluster-unreachable", "No answer.", "Try again.")), 2);
 });
+
+test("a failed dry run does not name an object that the requester may not read", async () => {
+  const clusters = clustersOf({ preview: async () => refuse("cluster-rejects", "bank/vault is protected.", "Ask.") });
+  const context = { config: { clusters: [] } as never, clusters, isApproved: false };
+  assert.match(JSON.stringify(await previewAll(context, [change])), /bank\/vault/);
+
+  const hidden = JSON.stringify(await previewAll(context, [{ ...change, isHidden: true }]));
+  assert.match(hidden, /cluster-rejects/);
+  assert.doesNotMatch(hidden, /bank|vault/);
+});

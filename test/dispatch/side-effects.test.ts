@@ -101,3 +101,27 @@ test("only the upgrade that replaces a typed verb has side effects, and no other
   assert.deepEqual(commandsFor("upgrade", typedAs), ["scale mail 0"]);
   assert.deepEqual([commandsFor("upgrade"), commandsFor("rollback", typedAs)], [[], []]);
 });
+
+function editing(container: string, fields: object, label = "a") {
+  const edit = change("cart", { label });
+  Object.assign(edit.after.spec.template.spec.containers.find(({ name }) => name === container), fields);
+  return edit;
+}
+
+test("a waiting variable counts as `set env`, unless the bot's commit sets it in the same container", () => {
+  const variable = (name: string) => ({ env: [{ name, value: "1" }] });
+  const counts = (name: string, own: object) => {
+    const [apply] = questions(commit([own], [editing("main", variable(name), "b")]), "rollback");
+    return apply.implied.some(({ verb }) => verb === "set env");
+  };
+
+  assert.equal(counts("DEBUG", editing("main", variable("DEBUG"))), false);
+  assert.equal(counts("DEBUG", editing("proxy", variable("DEBUG"))), true);
+  assert.equal(counts("DEBUG", editing("main", variable("TRACE"))), true);
+  assert.equal(counts("limits.cpu", editing("main", { resources: { limits: { cpu: "1" } } })), true);
+});
+
+test("a waiting image is asked about as a typed `set image`, so no exception for `sync` reaches it", () => {
+  const typed = questions(commit([], [newImage]), "rollback").map(({ verb, typed }) => `${verb} as ${typed}`);
+  assert.deepEqual(typed, ["apply as sync", "set image as set image"]);
+});

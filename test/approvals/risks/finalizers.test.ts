@@ -115,6 +115,7 @@ test("Guarantee (policy): A rule about finalizers holds for a manifest's own, an
   for (const when of [
     "risks: finalizer-removal",
     "newRisks: finalizer-removal",
+    "newRisksExcept: scale-down",
     `if: '"finalizer-removal" in risks'`,
   ]) {
     const denial = `{ name: strict, when: { namespaces: shop, ${when} }, deny: Never. }`;
@@ -129,4 +130,15 @@ test("Guarantee (policy): A rule about finalizers holds for a manifest's own, an
     decideWith("{ name: strict, when: { verbs: restart }, deny: No. }", exception("names: cart")),
     "allowed",
   );
+});
+
+test("where no finalizer is removed, any exception replaces a rule that also lists that risk", () => {
+  const config = loadRules([
+    "{ name: strict, when: { risks: [finalizer-removal, scale-down] }, deny: Never. }",
+    "{ name: cart, when: { actions: change, names: cart }, allow: true, replaces: strict }",
+  ]);
+  const decideFor = (name) =>
+    outcome(decidePolicy(config.policy, questionFor(config, `restart shop/${name}`, { risks: ["scale-down"] })));
+  assert.equal(decideFor("cart"), "allowed");
+  assert.equal(decideFor("mail"), "strict");
 });

@@ -135,3 +135,14 @@ test("the approvals channel hears of a private incident's request only if it nee
   assert.deepEqual(await traces({ incident: incident.id }), { isPrivate: true, isTold: false });
   assert.deepEqual(await traces(needing(both)), { isPrivate: false, isTold: false });
 });
+
+test("SQL that ends in ROLLBACK never becomes a request", async () => {
+  const running = (more: object) => {
+    const input = { text: "DELETE FROM carts", kind: "write", tables: [], maxRows: 10, ...more };
+    const database = { name: "orders", environment: "production", workloads: [] };
+    const change = { kind: "effect", system: "postgres/orders", effect: "sql", on: "orders", database, input };
+    return asking({ ...makePlan("Empty the carts"), changes: [change] } as Plan);
+  };
+  assert.equal(await outcomeOf(running({ endsInRollback: true })), "sql-refused");
+  assert.equal(await outcomeOf(running({})), "stored");
+});
