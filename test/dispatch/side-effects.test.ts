@@ -104,7 +104,10 @@ test("only the upgrade that replaces a typed verb has side effects, and no other
 
 function editing(container: string, fields: object, label = "a") {
   const edit = change("cart", { label });
-  Object.assign(edit.after.spec.template.spec.containers.find(({ name }) => name === container), fields);
+  Object.assign(
+    edit.after.spec.template.spec.containers.find(({ name }) => name === container),
+    fields,
+  );
   return edit;
 }
 

@@ -15,13 +15,13 @@ test("a here-document opens the manifest's form if it is typed, and not if a for
   assert.equal(await answerTo("agent"), "refusal");
 });
 
-test("an exact command does not wait for the names that a question about an incident needs", async (t) => {
+test("an exact command looks up its channel once, and not again to find an incident to ask about", async (t) => {
   const handling = fakeHandling();
   const blocked = refuse("audit-unavailable", "All changes are refused.", "Try again.");
   Object.assign(handling.deps, { checkChangesAllowed: () => blocked });
-  const namespaces = t.mock.method(handling.deps.clusters.get("production"), "namespaces");
+  const channel = t.mock.method(handling.deps.people, "channel");
 
-  const reply = await handle(handling, inputOf("halt because inc-1 gets worse"));
+  const reply = await handle(handling, inputOf("halt because it gets worse"));
   assert.deepEqual(reply, { kind: "refusal", refusal: blocked });
-  assert.equal(namespaces.mock.callCount(), 0);
+  assert.equal(channel.mock.callCount(), 1);
 });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
+import { dropsOnlyOwnFinalizers } from "../../../src/approvals/risks/finalizers.ts";
 import { riskFactsOf } from "../../../src/approvals/risks/risks.ts";
 import { applyPatch, mergePatch } from "../../../src/changes/drafts/change.ts";
 import { riskFields } from "../../../src/dispatch/plan/risk-kinds.ts";
@@ -61,6 +62,7 @@ test("Guarantee (policy): Any finalizer of an object that holds data or is being
     ["v1", "Namespace"],
     ["snapshot.storage.k8s.io/v1", "VolumeSnapshot"],
     ["postgresql.cnpg.io/v1", "Cluster"],
+    ["velero.io/v1", "BackupRepository"],
     ["longhorn.io/v1beta2", "Volume"],
     ["db.shop.example/v1", "Database"],
   ])
@@ -141,4 +143,9 @@ test("where no finalizer is removed, any exception replaces a rule that also lis
     outcome(decidePolicy(config.policy, questionFor(config, `restart shop/${name}`, { risks: ["scale-down"] })));
   assert.equal(decideFor("cart"), "allowed");
   assert.equal(decideFor("mail"), "strict");
+});
+
+test("a manifest that removes no finalizer does not count as dropping its own", () => {
+  assert.equal(dropsOnlyOwnFinalizers(dropping([own])), true);
+  assert.equal(dropsOnlyOwnFinalizers(dropping([])), false);
 });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import type { Tx } from "../../../src/core/ports/store.ts";
+import { agentsOff } from "../../../src/core/records/agent.ts";
 import type { OutboxMessage } from "../../../src/core/records/outbox.ts";
 import type { Plan } from "../../../src/core/records/plan.ts";
 import { refuse } from "../../../src/core/refusal.ts";
@@ -145,4 +146,36 @@ test("SQL that ends in ROLLBACK never becomes a request", async () => {
   };
   assert.equal(await outcomeOf(running({ endsInRollback: true })), "sql-refused");
   assert.equal(await outcomeOf(running({})), "stored");
+});
+
+test("an agent's proposal is refused if agents were turned off while it was planned", async () => {
+  const agent = { ...asker, agent: { client: "terminal" } } as typeof asker;
+  const proposeUnder = (agents?: object) => {
+    const proposed = asking(newPlan(), { ...needing(both), proposal: { key: null, manifest: null } }, agent);
+    return outcomeOf(proposed, depsOn(store, { inForce: () => ({ agents }) } as unknown as Partial<Deps>));
+  };
+  assert.equal(await proposeUnder({ limits: { openProposals: 5, proposalsPerHour: 5 } }), "stored");
+  assert.equal(await proposeUnder(), agentsOff().code);
+});
+
+test("a grant ends with its incident, and an ordinary change does not", async () => {
+  const incident = sampleIncident("inc-2", { state: "open", endedAt: null });
+  await store.transact((tx) => tx.incidents.put(incident));
+  const endsWith = async (more: object) => {
+    const made = await createRequest(deps, asking({ ...newPlan(), ...more }, { incident: incident.id }));
+    return made.kind === "created" ? made.request.endsWith : assert.fail(made.kind);
+  };
+
+  const beneficiary = { human: asker.human, userId: asker.account.userId, name: asker.name };
+  const access = {
+    kind: "grant",
+    role: "read-logs",
+    beneficiary,
+    where: "shop",
+    lengthMs: minute,
+    rules: [],
+    gains: [],
+  };
+  assert.equal(await endsWith({ access }), incident.id);
+  assert.equal(await endsWith({}), undefined);
 });
