@@ -6,6 +6,7 @@ import type { Match } from "../../core/policy/match.ts";
 import type { Freeze, Policy, Question } from "../../core/policy/policy.ts";
 import type { StoredFreeze } from "../../core/records/freezes.ts";
 import { formatWindowScope } from "../../core/records/freezes.ts";
+import { withoutCataloguedRisks } from "../policy/catalogued-risks.ts";
 import { findFreeze } from "../policy/find-freeze.ts";
 import { expandQuestion } from "../policy/implied.ts";
 
@@ -35,5 +36,6 @@ export function findBlockingFreeze(policy: Policy, question: Question): Freeze |
   // Scheduled steps are checked against the freezes in force when they run.
   const steps = question.steps?.filter(({ at }) => at === undefined) ?? [];
   const questions = expandQuestion(policy, { ...question, steps, dryRun: false });
-  return findFreeze(policy, questions) ?? null;
+  const earlier = questions.flatMap((one) => withoutCataloguedRisks(one) ?? []);
+  return findFreeze(policy, [...questions, ...earlier]) ?? null;
 }

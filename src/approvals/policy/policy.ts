@@ -4,6 +4,7 @@ import type { Decision, Policy, Question, StepQuestion } from "../../core/policy
 import { formatList } from "../../core/text/format-list.ts";
 import { withBreakGlass } from "./break-glass-decision.ts";
 import { decideByRules } from "./by-rules.ts";
+import { withoutCataloguedRisks } from "./catalogued-risks.ts";
 import { withAffected } from "./decide-affected.ts";
 import { decideForAgent } from "./for-agents.ts";
 import { impliedQuestions, ruleAppliesTo, withIntent } from "./implied.ts";
@@ -66,12 +67,8 @@ function decideOne(policy: Policy, question: Question): Decision {
   if (ofPasskeys !== null) return ofPasskeys;
 
   const decision = decideWithBreakGlass(policy, question);
-  const { cataloguedRisks: catalogued = [] } = question;
-  if (catalogued.length === 0) return decision;
-  // The risk catalogue grows. A newly known risk must not match a more lenient rule, or one that replaces a stricter
-  // one.
-  const risks = question.risks.filter((risk) => !catalogued.includes(risk));
-  return stricterDecision(decision, decideWithBreakGlass(policy, { ...question, risks }));
+  const earlier = withoutCataloguedRisks(question);
+  return earlier === null ? decision : stricterDecision(decision, decideWithBreakGlass(policy, earlier));
 }
 
 function decideWithBreakGlass(policy: Policy, question: Question): Decision {

@@ -1,6 +1,5 @@
 src/approvals/policy/policy.ts:
   'decideWithSteps: question.steps === undefined': It only saves work. Without steps, the reduction below returns its first value, which is the same decision.
-  'decideOne: catalogued.length === 0': It only saves work. With no risk left out, the same question is decided twice, and the stricter of two equal decisions is the first.
   'decideWithImplied: combined.kind === "deny"': It only saves work. `mergeDecisionPart` returns a denied whole unchanged.
   'decideWithImplied: !(part.needsRule || isRestricted(policy, part))': It only saves work. An implied question that no restricting rule or freeze concerns is allowed, and `mergeDecisionPart` then returns the whole unchanged.
 src/approvals/policy/by-rules.ts:
@@ -16,3 +15,5 @@ src/approvals/quorum/quorum.ts:
   'withoutImplied: at !== index': The last condition is false for the part itself, since it does not come before itself and is always within itself.
 src/approvals/lifecycle/run-step.ts:
   'digestEffects: effect.kind === "ask"': Only `notifyLevel` returns an `ask` effect, and always together with a `card` effect.
+src/approvals/policy/catalogued-risks.ts:
+  'withoutCataloguedRisks: catalogued.length === 0': It only saves work. With no risk left out, the same question is decided twice, and the stricter of two equal decisions is the first.
