@@ -27,7 +27,10 @@ export const session: Session = {
       return { columns: [], rows, tag: text.endsWith("COMMIT") ? "COMMIT" : "", cutBy: null };
     } catch (error) {
       if (!(error instanceof messages.DatabaseError)) throw error;
-      throw new QueryError("server", { sqlState: error.code, serverMessage: { message: error.message, context: error.where } });
+      throw new QueryError("server", {
+        sqlState: error.code,
+        serverMessage: { message: error.message, context: error.where },
+      });
     }
   },
 };
