@@ -180,3 +180,51 @@ test("recordings stop while the disk still has room for changes", async (t) => {
   await recorder.finish({ cause: "not-recorded", exitCode: null });
   assert.equal((await endEvents(deps)).length, 1);
 });
+
+test("output that comes after a shell's end is not recorded", async (t) => {
+  const { deps } = await withStore(t);
+  const recorder = await openRecorder(deps);
+
+  recorder.output(Buffer.from("before"));
+  const finished = recorder.finish(exited);
+  assert.equal(recorder.output(Buffer.from("after")), false);
+
+  await finished;
+  assert.equal(parseCast(await storedFile(deps)).output, "before");
+});
+
+test("half a character does not count as output that waits for the store", async (t) => {
+  const { deps, advance } = await withStore(t);
+  const recorder = await openRecorder(deps);
+  const bytes = Buffer.from("é");
+
+  recorder.output(bytes.subarray(0, 1));
+  advance(1_000);
+  assert.equal(recorder.output(bytes.subarray(1)), true);
+
+  await recorder.finish(exited);
+  assert.equal(parseCast(await storedFile(deps)).output, "é");
+});
+
+test("after a write has failed, a shell's output is not stored and holds no other shell back", async (t) => {
+  const { deps: plain, store, advance } = await withStore(t);
+  const deps = { ...plain, store: { ...store } };
+  const broken = await openRecorder(deps);
+  const other = await openRecorder(deps, { id: "sh-2" });
+
+  // The commit arrives, but its answer is lost.
+  t.mock.method(deps.store, "transact").mock.mockImplementationOnce(async (work) => {
+    await store.transact(work);
+    broken.output(Buffer.from("b"));
+    throw new Error("the connection was lost");
+  });
+  broken.output(Buffer.from("a"));
+  advance(500);
+  assert.equal(await broken.failed, "not-recorded");
+
+  broken.output(Buffer.alloc(1024 * 1024, "c"));
+  assert.equal(other.output(Buffer.alloc(64 * 1024, "d")), true);
+
+  await other.finish(exited);
+  assert.equal(parseCast(await storedFile(deps)).output, "a");
+});
