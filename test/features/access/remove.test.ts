@@ -149,3 +149,8 @@ test("the audit log tells a removal that was refused from one without an answer"
     assert.deepEqual(await failedWrites(own), [recorded]);
   }
 });
+
+test("the end of a recorded grant says when its shells are cut", async () => {
+  const { kind, message } = await removeGrant(jobDeps(store), sampleGrant({ credential: "recorded" }));
+  assert.match(`${kind}: ${message}`, /^gone: .*cut within ten seconds/);
+});
