@@ -211,6 +211,12 @@ test("nobody gets a message that may quote a hidden column", async () => {
   ]);
 });
 
+test("the error of a refresh loses the value that it quotes", async () => {
+  await reset(`CREATE MATERIALIZED VIEW made AS SELECT pin::regclass::text FROM members WITH NO DATA;
+    REVOKE SELECT ON made FROM clinic_read, clinic_write`);
+  await expectAll([[`${write} REFRESH MATERIALIZED VIEW made`, /relation: \[redacted: value\]/]]);
+});
+
 test("a block's CASCADE is rolled back with what it took", async () => {
   await reset("");
   const block = "DO $$ BEGIN DROP FUNCTION tell() CASCADE; END $$";

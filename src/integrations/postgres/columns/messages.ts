@@ -103,8 +103,11 @@ export function namesHiddenRelation(statement: SqlStatement, { names }: HiddenCo
 /** Approvers know that hidden code can read anything, and what it raises itself is its output. */
 function computesAsOwner(statement: SqlStatement, hidden: HiddenColumns): boolean {
   const { kind, hasHiddenCode, command, text } = statement;
-  if (hasHiddenCode || !namesHiddenRelation(statement, hidden)) return false;
-  return command.startsWith("REFRESH") || (kind === "ddl" && ofType(readNodes(text), "ColumnRef").length > 0);
+  if (!namesHiddenRelation(statement, hidden)) return false;
+
+  // A refresh counts as hidden code too, but its query is not the requester's.
+  if (command.startsWith("REFRESH")) return true;
+  return !hasHiddenCode && kind === "ddl" && ofType(readNodes(text), "ColumnRef").length > 0;
 }
 
 function withoutValues(

@@ -75,6 +75,8 @@ test("any other error loses its value only where an expression may have raised i
   assertMessages({ sqlState: "42P01" }, [
     [update, redacted],
     [index, redacted],
+    ["REFRESH MATERIALIZED VIEW users", redacted],
+    ["REFRESH MATERIALIZED VIEW teams", message],
     ["DROP TABLE users", message],
     ["CALL tidy()", message],
   ]));
