@@ -47,7 +47,7 @@ export async function findPod(commandDeps: CommandDeps, holder: Person, line: Sh
     return found.code === "cluster-forbids" ? ((await checkNamespaceExists(deps, holder, line)) ?? found) : found;
 
   if (found.kind === "object" && mayShow(deps, holder, found)) return readPod(commandDeps, holder, found.object, line);
-  return refuse("no-such-target", `“${line.target}” is no pod or workload that you may see.`, "See `/ops status`");
+  return refuse("no-such-target", `“${line.target}” is not a pod or workload that you may see.`, "See `/ops status`");
 }
 
 /** A cluster forbids a namespace that does not exist like any other. Only a person who may list them learns which it is. */

@@ -71,6 +71,7 @@ const refusals = [
     /token has expired/,
   ],
   ["the disk is nearly full", (at) => Object.assign(at, { hasDiskRoom: false }), /disk is nearly full/],
+  ["its holder may not see the pod", (at) => at.deny({ verbs: ["describe"] }), /that you may see/],
   ["its line has no command", types("exec -it cart-0 -n shop"), /and then its command/],
   ["its pod lacks the container", types("exec -it cart-0 -n shop -c db -- sh"), /has no container “db”/],
   [
