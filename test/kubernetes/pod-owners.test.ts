@@ -63,3 +63,9 @@ test("a pod or a Job has ended once it has succeeded, has failed or is being del
   ])
     assert.equal(hasEnded(object), expected, JSON.stringify(object));
 });
+
+test("a pod without an owner is listed only until it ends", async () => {
+  const inPhase = (phase) => ({ ...user("once", {}, { kind: "Pod" }), status: { phase } });
+  assert.equal((await ownersOf(inPhase("Running"))).length, 1);
+  assert.deepEqual(await ownersOf(inPhase("Succeeded")), []);
+});

@@ -22,18 +22,19 @@ import {
   update,
   written,
 } from "./samples.ts";
-import { endLease, meanwhile, type Script, Stage, summaryOf, takeOver } from "./stage.ts";
+import { endLease, meanwhile, type Script, Stage, shutDown, summaryOf, takeOver } from "./stage.ts";
 
 async function lookUp(change: PreviewedChange, script: Script, first?: (at: Stage) => void) {
   const at = new Stage({ changes: [change], known: "intended", ...script });
   first?.(at);
-  const task = { index: 0, change, holder: held, maySend: async () => null, mustLeave: () => false };
+  const task = { index: 0, change, holder: held, maySend: async () => null, mustLeave: () => at.isLeaving };
   const resolved = await resolveUnknownOutcome(at.acting, at.stored, task);
   return { at, ended: "message" in resolved ? summaryOf(resolved) : resolved.kind };
 }
 
 const unchanged = live(before);
 const mayArrive = /^unknown: .*the call may still arrive late/;
+const webhookAway = { kind: "turned-away", afterMs: 3_000, byOwnWebhook: true } as const;
 
 test("a runner that was replaced neither reads nor fences", async () => {
   const { ended } = await lookUp(update, {}, takeOver);
@@ -132,8 +133,33 @@ for (const [what, change, request] of [
   });
 
 test("a fence that did not reach the bot's own webhook is sent again", async () => {
-  const webhookAway = { kind: "turned-away", afterMs: 3_000, byOwnWebhook: true } as const;
   const writes = [webhookAway, webhookAway, webhookAway, webhookAway, written];
   const { ended } = await lookUp(update, { reads: writes.map(() => unchanged), writes });
   assert.equal(ended, "not-done");
+});
+
+for (const [what, answer] of [
+  ["the API server is overloaded", { kind: "turned-away", afterMs: 3_000 }],
+  ["the bot's own webhook stays away too long", { ...webhookAway, afterMs: 600_000 }],
+] as const)
+  test(`a fence is not repeated if ${what}`, async () => {
+    const { at, ended } = await lookUp(update, { reads: [unchanged, unchanged], writes: [answer] });
+    assert.match(ended, mayArrive);
+    assert.deepEqual(at.sent, ["fence"]);
+  });
+
+for (const [what, event, expected] of [
+  ["was replaced", takeOver, /^lost: Another replica/],
+  ["shuts down", shutDown, /^left$/],
+] as const)
+  test(`a runner that ${what} while its webhook is away sends no further fence`, async () => {
+    const { ended } = await lookUp(update, { reads: [unchanged], writes: [meanwhile(event, webhookAway)] });
+    assert.match(ended, expected);
+  });
+
+test("an unknown outcome does not name a pod that the requester may not read", async () => {
+  const { ended } = await lookUp({ ...eviction, isHidden: true }, { reads: [forbidden] });
+  assert.match(ended, /^unknown: Outcome unknown for a pod that the requester may not read/);
+  assert.doesNotMatch(ended, /logging|shop/);
+  assert.match((await lookUp(eviction, { reads: [forbidden] })).ended, /logging/);
 });

@@ -144,3 +144,14 @@ test("no field counts as changed since if the object or the approved result is m
   assert.deepEqual(pathsChangedSince(creation, null, []), []);
   assert.deepEqual(pathsChangedSince(withoutResult, live(after), []), []);
 });
+
+test("the budget of a hidden pod is not named, and an overloaded server is not taken for a budget", async () => {
+  const evict = (write: WriteOutcome) => send({ ...eviction, isHidden: true }, live(before), { write });
+  const overloaded = { kind: "turned-away", afterMs: 1_000 } as const;
+
+  assert.deepEqual(await evict(overloaded), overloaded);
+  assert.deepEqual(await evict({ ...overloaded, says: "The disruption budget ledger needs 2 healthy pods." }), {
+    ...overloaded,
+    says: "Its disruption budget or the deletion of its namespace blocks that.",
+  });
+});

@@ -116,3 +116,28 @@ test("a runner that is replaced during a run lets Helm send nothing more, and do
   assert.match(stoppedBy ?? "", /^Another replica/);
   assert.deepEqual(at.steps, ["intended"]);
 });
+
+const planned = (request: string, status: string): RevisionHead => ({ ...head(4, request, status), uid: "u4" });
+
+for (const [what, history, kind] of [
+  ["the release is gone", [], "done"],
+  ["it has marked the planned revision as uninstalled", [planned(requestId, "uninstalled")], "done"],
+  ["it stopped halfway", [planned(requestId, "uninstalling")], "failed"],
+  ["the planned revision is untouched", [planned("", "deployed")], "absent"],
+  ["somebody has installed the release again", [{ ...head(1, ""), uid: "u9" }], "unknown"],
+] as const)
+  test(`an uninstallation is ${kind} if ${what}`, async () => {
+    const found = await inspectRelease(helmWith(history), { ...rollback, action: "uninstall" }, requestId);
+    assert.equal(found.kind, kind);
+  });
+
+test("the record of a run quotes Helm only if Helm reported an error", async () => {
+  for (const [error, says] of [
+    [null, "Revision 5 is deployed."],
+    ["timed out", "Revision 5 is deployed. Helm says: timed out."],
+  ] as const) {
+    const at = staged({ ...helmWith([head(5, requestId)]), run: async () => error });
+    await at.apply();
+    assert.equal(at.stored.execution?.steps[0]?.says, says);
+  }
+});

@@ -9,6 +9,7 @@ import {
   chooseReader,
   type ReaderAccess,
   readSecrets,
+  withReaderHint,
 } from "../../../src/integrations/kubernetes/secret-reader/access.ts";
 import { secretReaderUse } from "../../../src/integrations/kubernetes/secret-reader/cluster.ts";
 import { helmWithReader } from "../../../src/integrations/kubernetes/secret-reader/helm.ts";
@@ -78,4 +79,14 @@ test("a new template is refused, but not JSON or a stored template", () => {
 test("an error quotes no stored value, whole, in part or escaped", () => {
   const release = { name: "web", config: { name: "web", list: [{ pin: 4711 }], motto: "Grüne\nlighthouse keeper" } };
   assert.equal(hideValues(String.raw`web: bad "GRÜNE\nlighthouse", 4711`, [release]), 'web: bad "*** ***", ***');
+});
+
+test("the Secret reader is suggested only where it would help", () => {
+  const forbidden = refuse("cluster-forbids", "Forbidden.", "Ask for it.");
+  const unreachable = refuse("cluster-unreachable", "No answer.", "Try again.");
+
+  assert.match(withReaderHint(viewer, "web", forbidden).hint, /can add web to clusters\[\]\.secretReader/);
+  assert.deepEqual(withReaderHint(viewer, "countersign", forbidden), forbidden);
+  for (const refusal of [unreachable, { ...forbidden, byOthers: true }])
+    assert.deepEqual(withReaderHint(viewer, "web", refusal), refusal);
 });

@@ -110,3 +110,15 @@ for (const [name, call, given, expected] of dryRuns)
     const result = await preview(apiAnswering([given]), call, shown);
     assert.deepEqual(isRefusal(result) ? result.code : result, expected);
   });
+
+test("only a status from 200 to 299 counts as written, whatever the body holds", async () => {
+  for (const status of [101, 200, 201, 302]) {
+    const { kind } = await writeWith(apiAnswering([answer(status, pod("2"))]), patch);
+    assert.equal(kind === "written", [200, 201].includes(status), String(status));
+  }
+});
+
+test("a write that took over no fields does not claim the version before it", async () => {
+  const outcome = await writeWith(apiAnswering([answer(200, pod("2"))]), patch);
+  assert.deepEqual(outcome, { kind: "written", stored: pod("2"), auditId: null });
+});

@@ -1,0 +1,107 @@
+// Tests what the result of a change says about the endpoints of a Service, and when the bot waits for them.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { isRefusal } from "../../../src/core/refusal.ts";
+import { verifyServices } from "../../../src/dispatch/execute/verify-services.ts";
+import { kind } from "../clusters.ts";
+import { forbidden, unreachable } from "./samples.ts";
+
+const podKind = kind("pods", "", { kind: "Pod", shortNames: [] });
+const sliceKind = kind("endpointslices", "discovery.k8s.io", { kind: "EndpointSlice", shortNames: [] });
+const serviceKind = kind("services", "", { kind: "Service", shortNames: [] });
+
+const web = {
+  object: { cluster: "production", kind: serviceKind, namespace: "shop", name: "web" },
+  title: "Service web",
+  ports: ["80/TCP"],
+  wasServing: true,
+  isOutageExpected: false,
+};
+
+const http = { port: 80, targetPort: "http" };
+const metrics = { port: 90, targetPort: "metrics" };
+const withPorts = (...ports) => ({ spec: { selector: { app: "web" }, ports } });
+
+const pod = (name: string, status = "True") => ({
+  metadata: { name },
+  spec: { containers: [{ ports: [{ name: "http", containerPort: 8080 }] }] },
+  status: { conditions: [{ type: "Ready", status }] },
+});
+
+const slice = (name: string, ready = true) => ({ endpoints: [{ targetRef: { name }, conditions: { ready } }] });
+
+function clusterWith({ service = withPorts(http), pods = [pod("a")], slices = [slice("a")] }) {
+  return {
+    info: { name: "production" },
+    read: async () => service,
+    kindOf: async () => podKind,
+    kinds: async () => [podKind, sliceKind],
+    list: async (query) => {
+      const items = query.kind === podKind ? pods : slices;
+      return isRefusal(items) ? items : { items };
+    },
+  };
+}
+
+/** The time for the verification ends during the first wait. */
+async function verify(state, planned = {}): Promise<string> {
+  const deadline = new AbortController();
+  const { signal } = deadline;
+  const wait = async () => (signal.aborted ? assert.fail("it waits beyond its time") : deadline.abort());
+  const execution = { deps: { clock: { wait } }, clusters: { get: () => clusterWith(state) } };
+  const plan = { goals: [], services: [{ ...web, ...planned }] };
+
+  const outcomes = await verifyServices(execution, [{ kind: "reached", message: "Done" }], {
+    plan,
+    signal,
+    progress() {},
+  });
+  return `${signal.aborted ? "waited" : outcomes[0].kind}: ${outcomes.map(({ message }) => message).join(" ")}`;
+}
+
+const served = /^reached: Done\. Service web has 1 ready endpoint\.$/;
+
+test("only ready pods that an EndpointSlice lists as ready are counted", async () => {
+  const pods = [pod("a"), pod("b"), pod("c")];
+  assert.match(await verify({ pods, slices: [slice("a"), slice("b", false), slice("old")] }), served);
+});
+
+test("without the right to list EndpointSlices, the ready pods are counted", async () => {
+  assert.equal(await verify({ slices: forbidden }), "reached: Done. Service web selects 1 ready pod.");
+});
+
+for (const [what, state, expected] of [
+  ["lists only pods that are gone", { slices: [slice("old")] }, /^waited: .* list none of its ready pods/],
+  ["selects no pod", { pods: [] }, /^waited: .* its selector matches no pod/],
+  ["selects no ready pod", { pods: [pod("a", "False")] }, /^waited: .* none of the pods that it selects is ready/],
+  ["names a port that no pod has", { service: withPorts(metrics) }, /^waited: .* none of its pods has the port/],
+  ["was deleted", { service: null }, /^failed: Service web was deleted/],
+  ["has lost its selector", { service: { spec: { ports: [http] } } }, /^aborted: Service web has lost its selector/],
+  ["may not be read", { service: forbidden }, /^aborted: The requester may not read the endpoints/],
+  ["has pods that may not be read", { pods: forbidden }, /^aborted: The requester may not read the endpoints/],
+  ["can't be read for now", { service: unreachable }, /^waited: The endpoints of Service web could not be read/],
+] as const)
+  test(`a change is not verified if its Service ${what}`, async () => {
+    assert.match(await verify(state), expected);
+  });
+
+test("a port without endpoints counts only if the plan expects it to be served", async () => {
+  const service = withPorts(http, metrics);
+  assert.match(await verify({ service }), served);
+  assert.match(await verify({ service }, { ports: ["80/TCP", "90/TCP"] }), /^waited: .* endpoint on port 90\/TCP/);
+});
+
+test("a Service that had no endpoint before does not fail the change", async () => {
+  assert.match(await verify({ pods: [] }, { wasServing: false }), /^reached: .* no ready endpoint, as before/);
+});
+
+test("an outage of which the card warned fails the change without a wait", async () => {
+  assert.match(await verify({ pods: [] }, { isOutageExpected: true }), /^failed: Service web has no endpoints/);
+});
+
+test("endpoints disprove the card's warning only if a pod declares their port", async () => {
+  const service = withPorts({ port: 80, targetPort: 9999 });
+  assert.match(await verify({ service }, { isOutageExpected: true }), /^aborted: .* port 80, so it may not answer/);
+  assert.match(await verify({}, { isOutageExpected: true }), served);
+  assert.match(await verify({ service }), served);
+});
