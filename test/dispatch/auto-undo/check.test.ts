@@ -93,15 +93,15 @@ const pod = (image: string, isReady: boolean) => ({
 
 async function fits(
   pods: readonly JsonObject[] | null,
-  { live = workload(), after = { spec: { template: template("web:v1") } } as JsonObject } = {},
+  { live = workload(), after = { spec: { template: template("web:v1") } } as JsonObject, before = undefined } = {},
 ): Promise<string> {
   const plan = makePlan("undo");
   const changes = plan.changes.map((change) => ({ ...change, before: after, after: workload() }));
   const list = async () => (pods === null ? forbidden : { items: pods });
   const more = { kindOf: async () => deploymentKind, list } as never;
-  return codeOf(
-    await checkUndoFits(scriptedObject({ reads: [live], more }) as never, { plan: { changes } } as never, left),
-  );
+  const reader = { ...scriptedObject({ reads: [live], more }), deps: { clock: { now: () => 0 } } };
+  const afterChange = before && { workloads: changes.map(({ object }) => ({ object, before })) };
+  return codeOf(await checkUndoFits(reader as never, { plan: { changes }, afterChange } as never, left));
 }
 
 test("an undo does not fit a workload whose template was changed and changed back", async () => {
@@ -117,4 +117,17 @@ test("an undo fits while one earlier pod is ready or none is left, and that of a
   assert.equal(await fits([pod("web:v1", false), pod("web:v1", true)]), "not refused");
   assert.equal(await fits([pod("web:v2", false)]), "not refused");
   assert.equal(await fits([pod("web:v1", false)], { after: { kind: "Scale" } }), "not refused");
+});
+
+test("an undo goes back to pods that wait for a restart only if they exited so before the change", async () => {
+  const ended = "2026-11-21T10:05:00Z";
+  const terminated = { reason: "Completed", exitCode: 0, startedAt: "2026-11-21T10:00:00Z", finishedAt: ended };
+  const waiting = pod("web:v1", false);
+  Object.assign(waiting.status.conditions[0], { lastTransitionTime: ended });
+  Object.assign(waiting.status.containerStatuses[0], { lastState: { terminated } });
+
+  const usual = { container: "web", reason: "Completed", exitCode: 0, runMs: 300_000, startMs: 0 };
+  assert.equal(await fits([waiting], { before: { usualExits: [usual] } }), "not refused");
+  assert.equal(await fits([waiting], { before: { usualExits: [] } }), "no-exact-undo");
+  assert.equal(await fits([waiting]), "no-exact-undo");
 });

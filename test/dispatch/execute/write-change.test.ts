@@ -33,13 +33,14 @@ interface Answers {
   /** Absent: no write may be sent. */
   readonly write?: WriteOutcome;
   readonly check?: Refusal;
+  readonly mayBeGone?: boolean;
   readonly unstablePaths?: readonly string[];
 }
 
 function send(
   change: PreviewedChange,
   fresh: KubeObject | null | Refusal,
-  { write, check, unstablePaths = [] }: Answers = {},
+  { write, check, mayBeGone = false, unstablePaths = [] }: Answers = {},
 ) {
   const cluster = { readToWrite: async () => fresh, write: async () => write ?? assert.fail("it was sent") };
   return writeChange({
@@ -48,6 +49,7 @@ function send(
     requestId,
     deadlineMs: 1_000,
     unstablePaths,
+    mayBeGone,
     checkBeforeSend: async () => check ?? null,
   });
 }
@@ -154,4 +156,9 @@ test("the budget of a hidden pod is not named, and an overloaded server is not t
     ...overloaded,
     says: "Its disruption budget or the deletion of its namespace blocks that.",
   });
+});
+
+test("an object that is gone fails its deletion, unless an earlier deletion may have taken it along", async () => {
+  assert.equal((await send(deletion, null)).kind, "stale");
+  assert.equal((await send(deletion, null, { mayBeGone: true })).kind, "gone");
 });

@@ -11,7 +11,7 @@ function verb(name: string) {
   return { name, kind: "change", params: {}, needs: [], observe, decide: assert.fail };
 }
 
-async function answerTo(allowedVerb: string, history: readonly object[]): Promise<string> {
+function route(allowedVerb: string, history: readonly object[]) {
   const cluster = { info: { name: "production" }, helm: async () => ({ history: async () => history }) };
   const clusters = { get: () => cluster, all: () => [cluster.info] };
   const policy = makePolicy([makeRule("helm", { verbs: [allowedVerb] }, { kind: "allow" })]);
@@ -24,9 +24,15 @@ async function answerTo(allowedVerb: string, history: readonly object[]): Promis
   };
 
   const planner = { deps, portsFor: () => ({ clusters }) };
-  const { plan } = await routeUpgradeOrInstall(planner, typed, { commandContext: { person: asker } });
-  return plan.message;
+  return routeUpgradeOrInstall(planner, typed, { commandContext: { person: asker } });
 }
+
+const answerTo = async (allowedVerb, history): Promise<string> => (await route(allowedVerb, history)).plan.message;
+
+test("an installation is requested under its own verb, with the chart", async () => {
+  const { invoked } = await route("helm install", []);
+  assert.deepEqual(invoked.invocation, { verb: "helm install", args: { chart: "company/site" } });
+});
 
 test("a missing release is planned only for somebody who may install", async () => {
   assert.match(await answerTo("helm upgrade", []), /^There is no Helm release cart .*, so this is an installation\./);

@@ -123,3 +123,13 @@ test("a return that reaches another object is not what was approved", () => {
   const { scope } = timedEdit();
   assert.match(findExcess(scope, { ...scope, objects: [checkout, cart] }) ?? "", /^It now also reaches .*cart/);
 });
+
+test("a risk of a return is new unless its kind was approved, or it is a minor forecast", async () => {
+  const edit = { scope: { objects: [checkout], risks: ["mutable-tag"], hooks: [] } } as const;
+  for (const [risk, hasNewRisks] of [
+    [{ kind: "mutable-tag", level: "low" }, false],
+    [{ kind: "unknown-effect", level: "low", isIndirect: true }, false],
+    [{ kind: "outage", level: "high", isIndirect: true }, true],
+  ] as const)
+    assert.partialDeepStrictEqual(await planned({ edit, plan: { risks: [risk] } }), { returns: { hasNewRisks } });
+});

@@ -232,3 +232,12 @@ test("an object that the forecast finds beside a change counts only if it is the
   await assertAll("held", ["statefulset.apps/db", "pod/orphan"], beside);
   await assertAll("held", ["service/db"], { place: { isRelated: true, operation: "delete" } });
 });
+
+test("an object beside a change is not given as the reason why the change is held", async () => {
+  const inShop = { cluster: "eu", namespace: "shop", operation: "update" };
+  const anything = makePlace({ ...inShop, kind: "", name: "" });
+  const service = makePlace({ ...inShop, kind: "service", name: "db" });
+
+  assert.equal(await verdictOn("/", { asked: { places: [anything, service] } }), "held");
+  assert.equal(await verdictOn("/", { asked: { places: [anything, { ...service, isRelated: true }] } }), "unknown");
+});

@@ -122,3 +122,16 @@ test("a write that took over no fields does not claim the version before it", as
   const outcome = await writeWith(apiAnswering([answer(200, pod("2"))]), patch);
   assert.deepEqual(outcome, { kind: "written", stored: pod("2"), auditId: null });
 });
+
+test("the version of a takeover is reported only with an apply that is known to be written", async () => {
+  const apply: Call = { ...patch, contentType: "application/apply-patch+yaml", query: { fieldManager: "kubectl" } };
+  const managedFields = [{ manager: "countersign", operation: "Apply" }];
+  const fresh = { kind: "Pod", metadata: { ...pod("1").metadata, managedFields } };
+  const applyWith = (last: Answer) => writeWith(apiAnswering([answer(200, pod("2")), last]), apply, { fresh });
+
+  assert.partialDeepStrictEqual(await applyWith(answer(200, pod("3"))), { kind: "written", takeoverVersion: "2" });
+  assert.deepEqual(await applyWith(answer(200)), {
+    kind: "unknown",
+    says: "Cluster prod answered 200 with an unreadable body.",
+  });
+});
