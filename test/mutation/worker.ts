@@ -1,4 +1,5 @@
 // A process that runs tests for the mutation run. It loads the program once, with a switch in each guard.
+import "../support/idle-connections.ts";
 import "../support/property-seed.ts";
 import { registerHooks } from "node:module";
 import { pathToFileURL } from "node:url";

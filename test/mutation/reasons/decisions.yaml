@@ -5,3 +5,5 @@ src/approvals/policy/policy.ts:
   'withDeniedReads: reads.length === 0': It only saves work. Without reads no denial is found, and the last line returns the same decision.
 src/features/workload-freezes/judge-place.ts:
   'isLeftAloneByHelm: release === null': The type rules it out. `releaseIn` returns a change or undefined, and never null.
+src/dispatch/stages/decide.ts:
+  'describeFreeze: freeze === null': It only saves work. The decision asks the freezes about the same questions, so it is not frozen either, and the last line returns null.
