@@ -24,3 +24,14 @@ test("a risk from the catalogue takes neither a change nor its step out of a fre
     assert.equal(findBlockingFreeze(policy, question)?.name ?? "allowed", expected);
   }
 });
+
+test("the check agrees with the decision about an implied restart that has its own risks", () => {
+  const risks = ["data-loss"];
+  const ofRestarts = { ...policy, freezes: [{ ...freeze, match: { ...match, verbs: ["restart"] } }] };
+  const implied = [{ verb: "restart", args: {}, places: [makePlace()], risks }];
+  const question = makeQuestion({ risks, cataloguedRisks: risks, implied });
+  assert.equal(
+    findBlockingFreeze(ofRestarts, question)?.name ?? "allowed",
+    outcome(decidePolicy(ofRestarts, question)),
+  );
+});

@@ -9,6 +9,7 @@ import { formatWindowScope } from "../../core/records/freezes.ts";
 import { withoutCataloguedRisks } from "../policy/catalogued-risks.ts";
 import { findFreeze } from "../policy/find-freeze.ts";
 import { expandQuestion } from "../policy/implied.ts";
+import { stepQuestions } from "../policy/steps.ts";
 
 export function asFreeze({ name, scope, from, until, reason, by, window }: StoredFreeze): Freeze {
   const match: Match = {
@@ -35,7 +36,9 @@ export function asFreeze({ name, scope, from, until, reason, by, window }: Store
 export function findBlockingFreeze(policy: Policy, question: Question): Freeze | null {
   // Scheduled steps are checked against the freezes in force when they run.
   const steps = question.steps?.filter(({ at }) => at === undefined) ?? [];
-  const questions = expandQuestion(policy, { ...question, steps, dryRun: false });
-  const earlier = questions.flatMap((one) => withoutCataloguedRisks(one) ?? []);
-  return findFreeze(policy, [...questions, ...earlier]) ?? null;
+  const real = { ...question, steps, dryRun: false };
+
+  const earlier = [{ ...real, steps: [] }, ...stepQuestions(real)].flatMap((one) => withoutCataloguedRisks(one) ?? []);
+  const questions = [real, ...earlier].flatMap((one) => expandQuestion(policy, one));
+  return findFreeze(policy, questions) ?? null;
 }
