@@ -217,6 +217,28 @@ test("the error of a refresh loses the value that it quotes", async () => {
   await expectAll([[`${write} REFRESH MATERIALIZED VIEW made`, /relation: \[redacted: value\]/]]);
 });
 
+test("an error about a view's duplicates loses their values, under any column's name", async () => {
+  await reset(`CREATE MATERIALIZED VIEW made AS SELECT pin AS shown FROM members; CREATE UNIQUE INDEX ON made (shown);
+    REVOKE SELECT ON made FROM clinic_read, clinic_write; UPDATE members SET pin = 'kestrel'`);
+  await expectAll([
+    [`${write} REFRESH MATERIALIZED VIEW CONCURRENTLY made`, /duplicate rows.*redacted/s],
+    [`${write} REFRESH MATERIALIZED VIEW made`, /Key \(shown\)=\(\[redacted/],
+    ["-- CREATE UNIQUE INDEX ON made (left(shown, 7))", /unique index.*redacted/s],
+    ["-- CREATE UNIQUE INDEX ON members (note)", /Key \(note\)=\(none\)/],
+  ]);
+});
+
+test("the error of DDL loses its value also if the statement spells no expression", async () => {
+  await reset(`ALTER TABLE members ADD CONSTRAINT odd CHECK (pin::regclass IS NULL) NOT VALID;
+    CREATE STATISTICS names ON (pin::regclass) FROM members`);
+  const redacted = /relation: \[redacted: value\]/;
+  await expectAll([
+    ["-- ALTER TABLE members VALIDATE CONSTRAINT odd", redacted],
+    ["-- ANALYZE members", redacted],
+    ["-- ALTER TABLE staff ALTER pin TYPE regclass", redacted],
+  ]);
+});
+
 test("a block's CASCADE is rolled back with what it took", async () => {
   await reset("");
   const block = "DO $$ BEGIN DROP FUNCTION tell() CASCADE; END $$";

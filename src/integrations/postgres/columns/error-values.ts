@@ -3,8 +3,11 @@
 import { isSensitiveColumn } from "../../../core/sql/secret-columns.ts";
 import type { ServerMessage } from "../query-error.ts";
 
-/** Their detail has the whole row: NOT NULL, CHECK and a view's CHECK OPTION. Its words depend on the server's language. */
-const statesWithRow = ["23502", "23514", "44000"];
+/**
+ * Their detail has the whole row: a concurrent refresh, NOT NULL, CHECK and a view's CHECK OPTION. Its words depend on
+ * the server's language.
+ */
+const statesWithRow = ["21000", "23502", "23514", "44000"];
 
 /** The server hides a column only from a role that can't read it, and DDL runs as its owner. */
 export function hideErrorValues(

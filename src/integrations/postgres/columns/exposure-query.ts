@@ -63,6 +63,8 @@ logins AS MATERIALIZED (SELECT oid, rolname FROM pg_roles WHERE rolname = curren
 holders AS (SELECT id FROM hidden UNION SELECT id FROM views)
 SELECT ${asList(`SELECT id, attnum AS number, attname AS name, ${fullName("id")} AS relation FROM hidden`)} AS columns,
   ARRAY(SELECT DISTINCT ${fullName("id")} FROM views) AS views,
+  ARRAY(SELECT DISTINCT a.attname FROM views JOIN pg_class c ON c.oid = id AND relkind = 'm'
+    JOIN pg_attribute a ON attrelid = id AND attnum > 0) AS "materializedColumns",
   ARRAY(SELECT DISTINCT relname FROM pg_class WHERE oid IN (
     SELECT id FROM holders UNION SELECT indexrelid FROM pg_index JOIN holders ON id = indrelid)) AS names,
   ARRAY(${functions}) AS functions, ${asList(former)} AS former, ${asList(generated)} AS generated,

@@ -35,6 +35,8 @@ export interface HiddenColumns {
   readonly columns: readonly (ColumnId & { readonly name: string; readonly relation: string })[];
   /** Those that use a hidden column or its statistics. */
   readonly views: readonly string[];
+  /** The columns of the materialized ones. Each may hold hidden values under another name. */
+  readonly materializedColumns: readonly string[];
   /** Of these tables and views and of their indexes, without schemas. */
   readonly names: readonly string[];
   /** The names of functions that get hidden values, whatever the login may read. */

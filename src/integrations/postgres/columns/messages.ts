@@ -100,13 +100,15 @@ export function namesHiddenRelation(statement: SqlStatement, { names }: HiddenCo
   return named.some(({ name }) => names.includes(name));
 }
 
+const isRefresh = ({ command }: SqlStatement): boolean => command.startsWith("REFRESH");
+
 /** Approvers know that hidden code can read anything, and what it raises itself is its output. */
 function computesAsOwner(statement: SqlStatement, hidden: HiddenColumns): boolean {
-  const { kind, hasHiddenCode, command, text } = statement;
+  const { kind, hasHiddenCode, text } = statement;
   if (!namesHiddenRelation(statement, hidden)) return false;
 
   // A refresh counts as hidden code too, but its query is not the requester's.
-  if (command.startsWith("REFRESH")) return true;
+  if (isRefresh(statement)) return true;
   return !hasHiddenCode && kind === "ddl" && ofType(readNodes(text), "ColumnRef").length > 0;
 }
 
@@ -121,12 +123,16 @@ function withoutValues(
   if (mayQuoteValue(sqlState, statement, hidden))
     return { message: said.message.replace(/\s*["'«»„“:\d].*/s, ": [redacted: value]") };
 
-  // The key of an index can be an expression of the whole row.
-  const names = [
-    ...hidden.columns.map(({ name }) => name),
-    ...(namesHiddenRelation(statement, hidden) ? hidden.names : []),
-  ];
-  return hideErrorValues(said, sqlState, "", names);
+  return hideErrorValues(said, sqlState, "", listNamesInHiddenKeys(statement, hidden));
+}
+
+function listNamesInHiddenKeys(statement: SqlStatement, hidden: HiddenColumns): readonly string[] {
+  const columns = hidden.columns.map(({ name }) => name);
+  if (!namesHiddenRelation(statement, hidden)) return columns;
+
+  // The key of an index can be an expression of the whole row. Only the owner fills an index of a view.
+  const runsAsOwner = statement.kind === "ddl" || isRefresh(statement);
+  return [...columns, ...hidden.names, ...(runsAsOwner ? hidden.materializedColumns : [])];
 }
 
 /** Constraints, whose details are judged by their columns; the state of the transaction or server; RAISE; a missing right. */
@@ -136,5 +142,18 @@ const statesWithoutValue = /^(?:21|23|25|2B|40|44|53|55|57|P0|42501)/;
 function mayQuoteValue(sqlState: string, statement: SqlStatement, hidden: HiddenColumns): boolean {
   if (statesWithoutValue.test(sqlState) || !namesHiddenRelation(statement, hidden)) return false;
   if (sqlState.startsWith("22") || computesAsOwner(statement, hidden)) return true;
-  return statement.kind !== "ddl" && !statement.hasHiddenCode;
+  return !statement.hasHiddenCode && !runsOnlyOwnExpressions(statement);
+}
+
+const plainAlterations = /^AT_(?:AddColumn|ColumnDefault|SetNotNull|Drop\w+)$/;
+
+/** Other DDL may give stored values to a cast or a stored expression, as `VALIDATE CONSTRAINT` and `ANALYZE` do. */
+function runsOnlyOwnExpressions({ command, text }: SqlStatement): boolean {
+  if (/^(?:CREATE|DROP|COMMENT|GRANT|REVOKE)/.test(command)) return true;
+
+  const visits = readNodes(text);
+  if (ofType(visits, "RenameStmt").length > 0) return true;
+
+  const alterations = ofType(visits, "AlterTableCmd");
+  return alterations.length > 0 && alterations.every(({ node }) => plainAlterations.test(node.subtype ?? ""));
 }

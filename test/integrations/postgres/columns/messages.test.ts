@@ -12,7 +12,12 @@ import { shop } from "../../../commands/databases/shop.ts";
 import { scriptedConnector } from "../scripted-connector.ts";
 import { assertRows, statement } from "../statements/read.ts";
 
-const hidden = { columns: [{ name: "salary" }], names: ["users"], functions: ["audit", 'a"b'] };
+const hidden = {
+  columns: [{ name: "salary" }],
+  names: ["users"],
+  materializedColumns: ["pay"],
+  functions: ["audit", 'a"b'],
+};
 const message = 'bad value: "90000"';
 const redacted = "bad value: [redacted: value]";
 const withheld = "[withheld: it may quote hidden columns]";
@@ -77,6 +82,10 @@ test("any other error loses its value only where an expression may have raised i
     [index, redacted],
     ["REFRESH MATERIALIZED VIEW users", redacted],
     ["REFRESH MATERIALIZED VIEW teams", message],
+    ["ANALYZE users", redacted],
+    ["ALTER TABLE users DROP note, VALIDATE CONSTRAINT odd", redacted],
+    ["ALTER TABLE users DROP note, ADD n int", message],
+    ["ALTER TABLE users RENAME note TO n", message],
     ["DROP TABLE users", message],
     ["CALL tidy()", message],
   ]));
@@ -95,6 +104,17 @@ test("a duplicate key is shown unless it has a hidden column or the whole row", 
       ["Key (rate(users.*))=(1)", "Key (rate(users.*))=([redacted: key])"],
     ],
     async (detail) => (await screen(update, { sqlState: "23505", detail })).detail,
+  ));
+
+test("a key with a materialized view's column is hidden only where the owner may fill its index", () =>
+  assertRows(
+    [
+      ["REFRESH MATERIALIZED VIEW users", "Key (pay)=([redacted: key])"],
+      [index, "Key (pay)=([redacted: key])"],
+      ["CREATE UNIQUE INDEX ON teams (pay)", "Key (pay)=(1)"],
+      [update, "Key (pay)=(1)"],
+    ],
+    async (text) => (await screen(text, { sqlState: "23505", detail: "Key (pay)=(1)" })).detail,
   ));
 
 test("DDL and code that name no table may work on one with hidden columns", () =>
