@@ -137,7 +137,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   ajv: ["src/config", "src/audit", "src/integrations/operators/schema", "test"],
   "@bufbuild/": ["src/approvals/cel", "test"],
   "libpg-query": ["src/integrations/postgres/statements"],
-  "@electric-sql/": ["demo/database"],
+  "@electric-sql/": ["demo/database", "test/integrations/postgres"],
   "ical.js": ["src/integrations/ical"],
   "jq-wasm": ["src/integrations/jq"],
   yaml: [
