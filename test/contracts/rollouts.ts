@@ -7,7 +7,6 @@ import { selectorOf, service } from "../../demo/cluster/seed/workload.ts";
 import { rolloutTimeoutMs } from "../../src/changes/drafts/change.ts";
 import { at, type Json, textAt } from "../../src/core/json/json.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { until } from "../cluster/until.ts";
 import { objectOf } from "../support/backup-tools.ts";
 import {
@@ -19,6 +18,7 @@ import {
   sendCommand,
   waitForCardText,
 } from "../support/chat.ts";
+import { JumpClock } from "../support/jump-clock.ts";
 import { viewBinding } from "../support/linked.ts";
 import { ana, type BotEnv, ben } from "../support/test-env.ts";
 
@@ -52,15 +52,13 @@ export function viewers(group: string): readonly JsonObject[] {
   ];
 }
 
-/** The machine's clock, on which a test can end the wait for a result. */
+/** The tier's usual clock, on which a test can end the wait for a result. */
 export function expiringClock(): { readonly clock: Clock; readonly expire: () => void } {
+  const base = new JumpClock();
   const over = new AbortController();
   const wait: Clock["wait"] = (ms, signal) =>
-    systemClock.wait(
-      ms,
-      ms === rolloutTimeoutMs && signal !== undefined ? AbortSignal.any([signal, over.signal]) : signal,
-    );
-  return { clock: { ...systemClock, wait }, expire: () => over.abort() };
+    base.wait(ms, ms === rolloutTimeoutMs && signal !== undefined ? AbortSignal.any([signal, over.signal]) : signal);
+  return { clock: { now: () => base.now(), wait }, expire: () => over.abort() };
 }
 
 export const livingPods = (pods: readonly Json[], of: string): readonly string[] =>
