@@ -90,7 +90,7 @@ test("the run ends with each tier's seconds, what was left out, and the files th
   assert.match(summary, /^Left out of real: .*\bspark\b/m);
   assert.match(summary, /^real +10 {2}passed +\d+ files left out$/m);
   assert.match(summary, /^controllers +0 {2}left out$/m);
-  assert.match(summary, /^the short run +60 {2}passed .*\n\nFLAKY: one file$/m);
+  assert.match(summary, /^the short run +70 {2}passed .*\n\nFLAKY: one file$/m);
 });
 
 test("a tier that fails fails the run, is not repeated, and does not stop the others", async () => {
@@ -116,6 +116,15 @@ test("a tier whose programs can't be had is not run, and fails the run", async (
     assert.deepEqual([scriptsIn(calls), hasPassed], [[], false]);
     assert.match(summary, /^real +0 {2}NOT RUN/m);
   }
+});
+
+test("past releases are built once, before any test that runs them", async () => {
+  const build = "node test/released/build.ts";
+  const { calls } = await runCi(["--all", "default", "postgres"]);
+  assert.deepEqual([calls.indexOf(build), calls.lastIndexOf(build)], [0, 0]);
+
+  const failed = await runCi(["--all", "default", "postgres"], { failing: /released\/build/ });
+  assert.deepEqual([failed.calls, failed.hasPassed], [[build], false]);
 });
 
 test("a run of some tiers installs and builds only what those need", async () => {

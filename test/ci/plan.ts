@@ -14,6 +14,7 @@ export interface PlannedTier {
   readonly commands: readonly (readonly string[])[];
   readonly packages: readonly DebianPackage[];
   readonly programs: readonly ComponentName[];
+  readonly usesReleases: boolean;
   readonly usesPackage: boolean;
   readonly runsBeside: boolean;
   /** The files that a tier which runs leaves to `--all`. */
@@ -101,6 +102,7 @@ function planTier(tier: CiTier, parts: readonly Part[], { isAll, shard }: Scope)
     commands,
     packages: needed.flatMap((one) => one?.packages ?? []),
     programs: needed.flatMap((one) => one?.programs ?? []),
+    usesReleases: needed.some((one) => one?.releases),
     usesPackage: usesPackage === true,
     runsBeside: runsBeside === true,
     leftOut: shortFiles === undefined ? [] : findTierFiles(name).filter((file) => !shortFiles.includes(file)),
@@ -108,5 +110,6 @@ function planTier(tier: CiTier, parts: readonly Part[], { isAll, shard }: Scope)
 }
 
 function leaveOut({ name }: CiTier): PlannedTier {
-  return { name, commands: [], packages: [], programs: [], usesPackage: false, runsBeside: false, leftOut: [] };
+  const needs = { packages: [], programs: [], usesReleases: false, usesPackage: false };
+  return { name, commands: [], ...needs, runsBeside: false, leftOut: [] };
 }

@@ -6,6 +6,8 @@ export interface Needs {
   readonly packages?: readonly DebianPackage[];
   /** Built from Go modules, once for a machine. */
   readonly programs?: readonly ComponentName[];
+  /** The programs of past releases, built from their commits once for a machine. */
+  readonly releases?: true;
 }
 
 export interface CiTier {
@@ -32,7 +34,7 @@ export const ciTiers: readonly CiTier[] = [
     name: "default",
     command: ["test", "--", "--full", "--costs"],
     split: "flag",
-    needs: { packages: ["procps"] },
+    needs: { packages: ["procps"], releases: true },
     runsBeside: true,
   },
   {
@@ -40,7 +42,7 @@ export const ciTiers: readonly CiTier[] = [
     command: ["run", "test:postgres", "--"],
     commandForAll: ["run", "test:postgres", "--", "--newest"],
     needs: { packages: ["postgresql", "openssl"] },
-    needsForAll: { packages: ["pgbouncer"] },
+    needsForAll: { packages: ["pgbouncer"], releases: true },
   },
   {
     name: "queues",
@@ -78,6 +80,7 @@ export const ciTiers: readonly CiTier[] = [
         "zstd",
       ],
       programs: ["argo-rollouts", "kube-state-metrics", "exec-runtime", "spark-operator"],
+      releases: true,
     },
     usesPackage: true,
   },
@@ -134,6 +137,6 @@ export const ciTiers: readonly CiTier[] = [
     name: "bench",
     command: ["run", "bench", "--", "--quick", "--guards"],
     split: "none",
-    needs: { packages: ["postgresql", "nats-server", "procps", "prometheus"] },
+    needs: { packages: ["postgresql", "nats-server", "procps", "prometheus"], releases: true },
   },
 ];

@@ -1,4 +1,5 @@
 // Builds a past release's program from its commit, with the libraries of its lock file, into the test bed's cache.
+// As a program it builds all that are missing.
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
@@ -6,12 +7,19 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { cacheRoot } from "../cluster/build.ts";
 import { withLock } from "../cluster/lock.ts";
+import { type Release, releases } from "./releases.ts";
 
 const run = promisify(execFile);
 
 /** The release's own bundler. `npm run build` would also check the types, which takes longer and changes no output. */
 const bundling = `import { bundle, workers } from "./deploy/bundle.ts";
 await bundle([{ in: "src/cli.ts", out: "src/cli" }, ...workers], "dist");`;
+
+/** The early releases keep their built program in the repository. */
+export async function archiveOf({ directory, text }: Release): Promise<string> {
+  const kept = join(directory, "program.tgz");
+  return existsSync(kept) ? kept : builtRelease(text("commit.txt").trim());
+}
 
 /** An archive of the program. It appears only when it is whole, and callers at the same time build once. */
 export async function builtRelease(commit: string, cache = cacheRoot(process.env)): Promise<string> {
@@ -43,3 +51,5 @@ async function build(commit: string, archive: string): Promise<void> {
     await rm(cwd, { recursive: true, force: true });
   }
 }
+
+if (import.meta.main) await Promise.all(releases.map(archiveOf));
