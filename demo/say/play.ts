@@ -214,7 +214,7 @@ async function waitForAnswer(session: Session, user: User, outcome: ActOutcome):
   await transcript.waitForSilence();
 }
 
-function buttonsFor({ slack, transcript }: Session, user: User): readonly Button[] {
+export function buttonsFor({ slack, transcript }: Session, user: User): readonly Button[] {
   const sees = ({ ephemeralTo, channel }: Message): boolean =>
     ephemeralTo === undefined ? slack.channel(channel)?.members.includes(user.id) === true : ephemeralTo === user.id;
   return transcript

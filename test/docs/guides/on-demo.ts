@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { at } from "../../../demo/cluster/json.ts";
 import { BROKEN_CHECKOUT } from "../../../demo/cluster/seed/shop.ts";
 import { demoCannot } from "../../../demo/limits.ts";
-import { playStep, type Session } from "../../../demo/say/play.ts";
+import { buttonsFor, playStep, type Session } from "../../../demo/say/play.ts";
 import { parseStep } from "../../../demo/say/steps.ts";
 import { formatMessage } from "../../../demo/say/text.ts";
 import { recordTranscript } from "../../../demo/say/transcript.ts";
@@ -45,6 +45,12 @@ export class DemoPlayer {
   async say(line: string): Promise<string> {
     const attachment = line.includes("@countersign apply") ? " < manifest.yaml" : "";
     const step = parseStep(line + attachment, (name) => ({ name, path: name, content: this.#manifest }));
+    // A button may come after the answer, as on an incident's summary.
+    if (step.kind === "press")
+      await this.#waitFor(`The button “${step.label}”`, () =>
+        buttonsFor(this.#session, step.user).some(({ label }) => label.toLowerCase() === step.label.toLowerCase()),
+      );
+
     this.#session.transcript.takeNew();
     this.#screen.startStep();
     await playStep(this.#session, step);
