@@ -37,7 +37,7 @@ export interface WayIn {
   readonly command: string;
   readonly manifest?: JsonObject;
   readonly isByAgent?: true;
-  /** It stands for the verb of its own, so that verb's exceptions hold. */
+  /** It stands for the verb of its own, so that verb's exceptions hold. An edit through Helm is an upgrade. */
   readonly isOwnVerb?: true;
   /** Shows that the request went this way. */
   readonly title?: RegExp;
@@ -52,7 +52,7 @@ export function waysIn(difference: Difference): readonly WayIn[] {
     { name: "patch", command: asPatch(difference, "cluster") },
     { name: "apply", command: "apply --force-conflicts", manifest },
     { name: "helm upgrade", command: upgrade },
-    { name: "Helm", command: `${asOwnVerb(difference, "helm")} --via helm`, isOwnVerb: true, title: /by helm upgrade/ },
+    { name: "Helm", command: `${asOwnVerb(difference, "helm")} --via helm`, title: /by helm upgrade/ },
     { name: "Git", command: asOwnVerb(difference, "git"), isOwnVerb: true, title: /by pull request/ },
     { name: "a runbook", command: `run runbook ${difference.name}`, isOwnVerb: true },
     { name: "an agent", command: own, isOwnVerb: true, isByAgent: true },
