@@ -153,6 +153,8 @@ test("if only posts fail, the pager is called too, and late notices say of which
   await untilShown("/web", /All changes are halted/);
   const unhalt = await anas.request("unhalt because it is over");
   await untilShown(`/web/requests/${unhalt}`, /is lifted/);
+  // A post that is under way would arrive with the text that it had before the jump.
+  await testEnv.idle();
   clock.jump(120_000);
   slack.clearFaults();
 
