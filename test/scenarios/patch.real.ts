@@ -31,16 +31,17 @@ const idle = (name: string, env: Json) => {
   const object = deployment(name, { env });
   return { ...object, spec: { ...mapAt(object, "spec"), replicas: 0 } };
 };
+// The lines name the kind without its group, so no other file on the shared cluster may define a Gizmo.
 const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
 await kubectl.create([
   {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
-    metadata: { name: "gadgets.patched.example" },
+    metadata: { name: "gizmos.patched.example" },
     spec: {
       group: "patched.example",
       scope: "Namespaced",
-      names: { kind: "Gadget", plural: "gadgets" },
+      names: { kind: "Gizmo", plural: "gizmos" },
       versions: [{ name: "v1", served: true, storage: true, schema }],
     },
   },
@@ -50,10 +51,8 @@ await kubectl.create([
   idle("vault", variables({ DB_PASSWORD: password })),
   configMap("web", { A: "1" }),
 ]);
-await kubectl.run("wait --for=condition=Established crd/gadgets.patched.example");
-await kubectl.create([
-  { apiVersion: "patched.example/v1", kind: "Gadget", metadata: { name: "web" }, spec: { parts } },
-]);
+await kubectl.run("wait --for=condition=Established crd/gizmos.patched.example");
+await kubectl.create([{ apiVersion: "patched.example/v1", kind: "Gizmo", metadata: { name: "web" }, spec: { parts } }]);
 await kubectl.run(
   `create clusterrolebinding ${namespace} --clusterrole=cluster-admin --serviceaccount=${namespace}:bot`,
 );
@@ -71,7 +70,7 @@ await env.startBot({ pace: noRateLimit });
 const { run, undo } = chatSteps(env);
 after(async () => {
   await kubectl.run(
-    `delete --wait=false ns/${namespace} node/${node} clusterrolebinding/${namespace} crd/gadgets.patched.example`,
+    `delete --wait=false ns/${namespace} node/${node} clusterrolebinding/${namespace} crd/gizmos.patched.example`,
   );
   await cluster.stop();
 });
@@ -138,6 +137,6 @@ test("a pod that no kubelet ends goes by force, and an object goes with its last
   await kubectl.run("delete --wait=false pod/stuck cm/held");
   await run(`kubectl delete pod stuck -n ${namespace} --grace-period=0 --force`);
   await run(`kubectl patch cm held -n ${namespace} -p '{"metadata":{"finalizers":null}}'`);
-  await run(`kubectl delete gadget,cm web -n ${namespace}`);
-  assert.equal(await kubectl.run("get --ignore-not-found pod/stuck cm/held cm/web gadget/web"), "");
+  await run(`kubectl delete gizmo,cm web -n ${namespace}`);
+  assert.equal(await kubectl.run("get --ignore-not-found pod/stuck cm/held cm/web gizmo/web"), "");
 });

@@ -59,9 +59,9 @@ export const patchArguments: readonly Words[] = [
   ),
   patch("deploy web", "json", operations("/spec/template/spec/containers/0/env")),
   patch("cm web", "merge", fc.record({ data: fc.dictionary(name, fc.option(text), { minKeys: 1, maxKeys: 3 }) })),
-  patch("gadget web", "json", operations("/spec/parts")),
-  patch("gadget web", "merge", fc.record({ spec: fc.record({ parts: named(variable), size: fc.option(index) }) })),
-  pairs("label gadget web", fc.constantFrom("1.10", "no", "", "not valid")),
+  patch("gizmo web", "json", operations("/spec/parts")),
+  patch("gizmo web", "merge", fc.record({ spec: fc.record({ parts: named(variable), size: fc.option(index) }) })),
+  pairs("label gizmo web", fc.constantFrom("1.10", "no", "", "not valid")),
   pairs("annotate cm web", text),
   pairs("taint node NODE", fc.constantFrom("1:NoSchedule", "2:NoSchedule", ":PreferNoSchedule")),
 ];
