@@ -7,6 +7,9 @@ import { lengthArgument } from "../../core/verbs/edit-length.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { watchForWrites } from "./wake-on-write.ts";
 
+/** Each `import()` resolves its path again, which is a twentieth of the work of a `status`. */
+let statusModule: Promise<typeof import("./status.ts")> | undefined;
+
 /** Most changes and answers have nothing to do with a timed edit, so the other files are loaded when they are needed. */
 export const timedEditsFeature: Feature = {
   name: "timed-edits",
@@ -49,6 +52,8 @@ export const timedEditsFeature: Feature = {
   temporary: async ({ store }) => toExpiringEdits(await store.timedEdits.all()),
   async afterRead(deps, read, answer) {
     if (read.invoked.action.name !== "status" || isRefusal(answer)) return answer;
-    return (await import("./status.ts")).withTimedEdits(deps, read, answer);
+
+    statusModule ??= import("./status.ts");
+    return (await statusModule).withTimedEdits(deps, read, answer);
   },
 };

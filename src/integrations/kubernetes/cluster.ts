@@ -165,9 +165,6 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     kindOf: (word) => discovery.kindOf(word),
     kindsInCategory: (word) => discovery.kindsInCategory(word),
     kindOfManifest: (apiVersion, kind) => discovery.kindOfManifest(apiVersion, kind),
-    ...cachedReads(shared, reader),
-    ...createReads(reader),
-    ...(caller.kind === "bot" && parts.checkUid !== undefined && { read: readAsBot }),
     shared: isPlainPerson ? sharedReads(shared, reader, createReads) : createReads(reader),
     certificateIn: async (secret) => {
       const body = await reader.get(pathOf(secret));
@@ -232,6 +229,10 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     botNames: async () => (await import("./inspect.ts")).readOwnNames(api),
     health: () => health(api),
     isSilent: () => parts.isSilent?.() === true,
+    // Last, because V8 adds each property after a spread by itself, and every command builds this object.
+    ...cachedReads(shared, reader),
+    ...createReads(reader),
+    ...(caller.kind === "bot" && parts.checkUid !== undefined && { read: readAsBot }),
   };
   const use = secretReaderUse(caller);
   if (use === undefined || reader.who === null || isRefusal(reader.who)) return cluster;

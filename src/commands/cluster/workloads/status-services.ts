@@ -1,7 +1,7 @@
 // Keeps `status` from calling a workload healthy while one of its Services does not lead to it.
 // It costs one list of Services, which all who ask about the same place share for a second. Only a doubt costs more.
 
-import { mapAt } from "../../../core/json/json.ts";
+import { mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Checks } from "../../../core/ports/checks.ts";
 import type { Cluster, Overview, OverviewScope, WorkloadRow } from "../../../core/ports/clusters.ts";
@@ -81,7 +81,7 @@ async function readFindings(query: ServiceQuery): Promise<Findings> {
   const { items: services, gaps } = await list("services.");
 
   let rows = overview.workloads;
-  let doubts = findOwnDoubts(query, services, rows);
+  let doubts = findDoubtsOnce(query, services);
   if (query.scope.kind === "workload" && doubts.length > 0) {
     rows = await withNeighbours(query, query.scope.object);
     doubts = findOwnDoubts(query, services, rows);
@@ -102,6 +102,21 @@ async function withNeighbours({ cluster, overview }: ServiceQuery, object: Objec
   const all = around === null || isRefusal(around) ? [] : around.workloads;
   const own = uidsToCheck(overview);
   return [...overview.workloads, ...all.filter((row) => !own.has(row.object.uid))];
+}
+
+/** For an overview, the versions of the Services and Rollouts that raised no doubt. Most readers see the same ones. */
+const doubtless = new WeakMap<Overview, string>();
+
+function findDoubtsOnce(query: ServiceQuery, services: readonly Live[]): readonly Doubt[] {
+  const { overview, rollouts } = query;
+  const versions = [...services, ...rollouts]
+    .map(({ ref, object }) => `${ref.uid}@${textAt(object, "metadata", "resourceVersion")}`)
+    .join(" ");
+  if (doubtless.get(overview) === versions) return [];
+
+  const doubts = findOwnDoubts(query, services, overview.workloads);
+  if (doubts.length === 0) doubtless.set(overview, versions);
+  return doubts;
 }
 
 /** Returns the doubts that concern a workload of the overview. */
