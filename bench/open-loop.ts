@@ -29,9 +29,12 @@ export async function openLoop(load: Load): Promise<LoadResult> {
     const dueAt = startedAt + index * gapMs;
     const early = dueAt - performance.now();
     if (early > 0.5) await new Promise((resolve) => setTimeout(resolve, early));
+
+    // A timer may fire a millisecond early, which is more than a fast answer takes.
+    const countsFrom = Math.min(dueAt, performance.now());
     going.push(
       one(dispatcher, load, command).then((error) => {
-        latencies.push(performance.now() - dueAt);
+        latencies.push(performance.now() - countsFrom);
         if (error !== null) errors.push(error);
       }),
     );

@@ -21,6 +21,7 @@ export async function runAll(chosen: readonly Benchmark[], pace: BenchOptions, {
     print(`# ${benchmark.name}: ${benchmark.summary}`);
     const outcome = await run(benchmark.name, pace);
     for (const figure of outcome.figures) print(formatFigure(figure));
+    if (outcome.fault !== null) print(`# ${benchmark.name} broke off: ${outcome.fault}`);
     figures.push(...outcome.figures);
     failures.push(...failuresOf(benchmark, outcome, pace));
   }

@@ -20,6 +20,8 @@ await servePart(async () => {
     if (url.searchParams.get("watch") === "true") return watch(watchers, url.pathname, response);
     answer(collections, { url, accept: request.headers.accept ?? "" }, response);
   });
+  // Node closes an idle connection after five seconds. A client that parsed Tables for that long would then be reset.
+  server.keepAliveTimeout = 0;
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", () => resolve()));
   writeFileSync(options.kubeconfig, kubeconfig(addressOf(server)));
   let version = 2_000;
