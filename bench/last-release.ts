@@ -12,7 +12,7 @@ import { atMost, type Figure } from "./figure.ts";
 import { withoutSlackRates } from "./shipped.ts";
 import { idleMs, type Start, startOf } from "./start-up.ts";
 import { median, medianRatio } from "./statistics.ts";
-import { playInTurns, startBot, warmUp } from "./status-load.ts";
+import { playInTurns, type Receiver, startBot, warmUp } from "./status-load.ts";
 import { inTemporaryDirectory, withTeardown } from "./temporary.ts";
 
 /** Something of today's program, and the same of the release. */
@@ -28,14 +28,17 @@ export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
     const programs = { ours: await builtProgram(), theirs: await programOf(t, releaseIn(lastRelease)) };
 
     const start = await costOfStarts(programs, quick ? 3 : 10);
-    const status = await cpuOfStatus(programs, quick);
-    const change = await cpuOfChanges(programs, quick);
+    const pairs = quick ? 1 : 4;
+    const statuses = await inPairs(pairs, () => cpuOfStatus(programs, quick));
+    const changes = await inPairs(pairs, (isOursFirst) => cpuOfChanges(programs, quick, isOursFirst));
+    const early = pool(statuses.map((status) => status.early));
 
     return [
       ...figuresOf("start", start.cpuMs, 1.05),
       ...memoryFigures(start.idleMb),
-      ...figuresOf("status", status, 1.1),
-      ...figuresOf("change", change, 1.05),
+      ...figuresOf("status", pool(statuses.map(({ warm }) => warm)), 1.1),
+      { name: "last-release.status.early.against", value: medianRatio(early.ours, early.theirs), unit: "ratio" },
+      ...figuresOf("change", pool(changes), 1.05),
     ];
   });
 }
@@ -94,27 +97,53 @@ async function costOfStart(start: Start): Promise<StartCost<number>> {
   return { cpuMs: cpuMicros / 1_000, idleMb: rssBytes / 1_000_000 };
 }
 
-function cpuOfStatus(programs: Both<string>, quick: boolean): Promise<Both<number[]>> {
-  return withTeardown(async (t) => {
-    const bots = [await startBot(t, "ours", programs.ours), await startBot(t, "theirs", programs.theirs)];
-    await warmUp(bots, quick);
-    const played = await playInTurns(bots, statusesPerSecond, quick);
+/** Two processes of one program differ by several percent, so the rounds of several pairs count. */
+async function inPairs<T>(count: number, measurePair: (isOursFirst: boolean) => Promise<T>): Promise<readonly T[]> {
+  const results: T[] = [];
+  while (results.length < count) results.push(await measurePair(results.length % 2 === 0));
+  return results;
+}
 
-    const cpuMsOf = (side: string): number[] => (played.get(side) ?? []).map(({ cpuMicros }) => cpuMicros / 1_000);
-    return { ours: cpuMsOf("ours"), theirs: cpuMsOf("theirs") };
+function pool(pairs: readonly Both<readonly number[]>[]): Both<number[]> {
+  return { ours: pairs.flatMap(({ ours }) => ours), theirs: pairs.flatMap(({ theirs }) => theirs) };
+}
+
+/** Both get their load at once, since the machine's speed changes by a fifth from one round to the next. */
+function cpuOfStatus(programs: Both<string>, quick: boolean): Promise<Record<"early" | "warm", Both<number[]>>> {
+  return withTeardown(async (t) => {
+    const bots = {
+      ours: await startBot(t, "ours", programs.ours),
+      theirs: await startBot(t, "theirs", programs.theirs),
+    };
+
+    const cpuMsOf = async (bot: Receiver): Promise<number[]> => {
+      await warmUp([bot], quick);
+      const played = await playInTurns([bot], statusesPerSecond, quick);
+      return (played.get(bot.name) ?? []).map(({ cpuMicros }) => cpuMicros / 1_000);
+    };
+    const playBoth = async (): Promise<Both<number[]>> => {
+      const [ours, theirs] = await Promise.all([cpuMsOf(bots.ours), cpuMsOf(bots.theirs)]);
+      return { ours, theirs };
+    };
+
+    // V8 is still compiling the rarer parts of a `status` in the first rounds.
+    const early = await playBoth();
+    return { early, warm: await playBoth() };
   });
 }
 
-function cpuOfChanges(programs: Both<string>, quick: boolean): Promise<Both<number[]>> {
+function cpuOfChanges(programs: Both<string>, quick: boolean, isOursFirst: boolean): Promise<Both<number[]>> {
   return inTemporaryDirectory(async (directory) => {
     const settingOf = (side: keyof Both<string>) => ({
       ...shapeOf(quick),
       directory,
       cli: withoutSlackRates(programs[side], join(directory, side)),
     });
-    const { ours, theirs } = await alternatingRounds(settingOf("ours"), settingOf("theirs"));
+    const [first, second] = isOursFirst ? (["ours", "theirs"] as const) : (["theirs", "ours"] as const);
+    const played = await alternatingRounds(settingOf(first), settingOf(second));
 
     const inBotAndDatabase = (round: TimedRound): number => round.cpuMs + round.databaseCpuMs;
-    return { ours: ours.rounds.map(inBotAndDatabase), theirs: theirs.rounds.map(inBotAndDatabase) };
+    const [ofFirst, ofSecond] = [played.ours.rounds.map(inBotAndDatabase), played.theirs.rounds.map(inBotAndDatabase)];
+    return isOursFirst ? { ours: ofFirst, theirs: ofSecond } : { ours: ofSecond, theirs: ofFirst };
   });
 }
