@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import canonicalize from "canonicalize";
 import fc from "fast-check";
-import { canonicalJson } from "../../src/core/json/digest.ts";
+import { canonicalJson, sameJson } from "../../src/core/json/digest.ts";
 import type { Json } from "../../src/core/json/json.ts";
 
 const names = fc.oneof(
@@ -45,4 +45,28 @@ test("what JSON cannot hold is refused with its place, whether or not the keys a
     [{ b: 1, a: "\udc00" }, /surrogate/],
   ];
   for (const [value, says] of odd) assert.throws(() => canonicalJson(value as Json), says);
+});
+
+test("law: two values are the same exactly if their canonical texts are", () => {
+  // Few names and values, so that many pairs differ in one place or only in their order.
+  const { small } = fc.letrec((tie) => ({
+    small: fc.oneof(
+      { maxDepth: 2 },
+      fc.constantFrom(null, 0, -0, "0", false),
+      fc.array(tie("small"), { maxLength: 2 }),
+      fc.dictionary(fc.constantFrom("0", "a", "length", "__proto__"), tie("small"), { maxKeys: 2 }),
+    ),
+  }));
+  fc.assert(
+    fc.property(small, small, (a, b) => sameJson(a, b) === (canonicalJson(a) === canonicalJson(b))),
+    { numRuns: 10_000 },
+  );
+  fc.assert(fc.property(json, (value) => sameJson(value, JSON.parse(canonicalJson(value)))));
+});
+
+test("values that JSON cannot hold are not the same, and a missing value is not null", () => {
+  assert.equal(sameJson({ at: new Date(0) }, { at: new Date(1) }), false);
+  assert.equal(sameJson({ a: undefined }, { b: undefined }), false);
+  assert.equal(sameJson(undefined, null), false);
+  assert.equal(sameJson(undefined, undefined), true);
 });

@@ -1,7 +1,7 @@
 // Computes canonical JSON (RFC 8785) and its SHA-256 digest. All digests are made this way.
 import { hash } from "node:crypto";
 import canonicalize from "canonicalize";
-import type { Json } from "./json.ts";
+import type { Json, JsonObject } from "./json.ts";
 
 declare const digestBrand: unique symbol;
 
@@ -52,15 +52,12 @@ function findNonJson(value: unknown): NonJsonValue | null {
       if (invalid !== null) return { ...invalid, path: `[${index}]${invalid.path}` };
     }
     return null;
-  } else if (typeof value === "object") {
-    const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === Object.prototype || prototype === null) {
-      for (const [key, item] of Object.entries(value)) {
-        const invalid = findNonJson(item);
-        if (invalid !== null) return { ...invalid, path: `.${key}${invalid.path}` };
-      }
-      return null;
+  } else if (isPlainObject(value)) {
+    for (const [key, item] of Object.entries(value)) {
+      const invalid = findNonJson(item);
+      if (invalid !== null) return { ...invalid, path: `.${key}${invalid.path}` };
     }
+    return null;
   }
   return { path: "", type: typeof value };
 }
@@ -78,7 +75,21 @@ function isInOrder(value: Json): boolean {
   return true;
 }
 
+/** Whether both have the same canonical JSON. Anything that JSON can't hold equals only itself. */
 export function sameJson(a: Json | undefined, b: Json | undefined): boolean {
-  if (a === undefined || b === undefined) return a === b;
-  return canonicalJson(a) === canonicalJson(b);
+  if (a === b) return true;
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, index) => sameJson(item, b[index]));
+  if (!isPlainObject(a) || !isPlainObject(b)) return false;
+
+  const keys = Object.keys(a);
+  return (
+    keys.length === Object.keys(b).length && keys.every((key) => Object.hasOwn(b, key) && sameJson(a[key], b[key]))
+  );
+}
+
+function isPlainObject(value: unknown): value is JsonObject {
+  if (typeof value !== "object" || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null;
 }
