@@ -1,5 +1,6 @@
 // An in-memory copy of all account links, current and ended.
 // An account's identity must be known at once, even while the disk is unavailable.
+import { memoizeWeak } from "../core/async/memoize.ts";
 import type { HumanId } from "../core/ids.ts";
 import { humanIdOf, type SlackAccount, type Subject } from "../core/person.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
@@ -24,6 +25,9 @@ export interface LinkCache {
   keep(link: AccountLink): void;
 }
 
+/** Every card looks up each member of a group, and a new string would be hashed each time. */
+const accountId = memoizeWeak((account: SlackAccount): HumanId => humanIdOf(account, null));
+
 /** Links to another issuer give no rights. If `issuer` is null, no provider is configured and no link gives rights. */
 export function makeLinkCache(links: readonly AccountLink[], issuer: string | null): LinkCache {
   const byId = new Map(links.map((link) => [link.id, link]));
@@ -44,7 +48,7 @@ export function makeLinkCache(links: readonly AccountLink[], issuer: string | nu
   };
   for (const link of byId.values()) index(link);
   return {
-    forAccount: (account) => active.accounts.get(humanIdOf(account, null)) ?? null,
+    forAccount: (account) => active.accounts.get(accountId(account)) ?? null,
     ofSubject: (subject) => active.subjects.get(`oidc:${subject.issuer}#${subject.subject}`) ?? null,
     outdated: (account) =>
       [...byId.values()].find(
@@ -59,7 +63,7 @@ export function makeLinkCache(links: readonly AccountLink[], issuer: string | nu
         .map(({ account }) => account),
     renewing: () => [...byId.values()].filter(({ endedAt, link }) => endedAt === null && link.renewal === "on"),
     linkedIds: (account) => {
-      const found = new Set([humanIdOf(account, null)]);
+      const found = new Set([accountId(account)]);
       // The loop also visits the entries that it adds.
       for (const id of found) for (const other of joined.get(id) ?? []) found.add(other);
       return [...found];

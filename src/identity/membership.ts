@@ -1,8 +1,9 @@
 // Computes a person's groups, where each comes from, and which are unverified or expired.
 
+import { memoizeWeak } from "../core/async/memoize.ts";
 import type { GroupName } from "../core/ids.ts";
 import type { Assurance, Link } from "../core/person.ts";
-import { withParentGroups } from "../core/policy/groups.ts";
+import { withNestedGroups, withParentGroups } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
 import type { GroupMembershipStatus } from "../core/ports/identity.ts";
 import { signInAgainHint } from "../core/sign-in-again.ts";
@@ -30,17 +31,31 @@ export type MembershipStrength = "sure" | "weak" | "lapsed";
 export function membership(
   facts: MembershipFacts,
 ): readonly { readonly group: GroupName; readonly is: MembershipStrength }[] {
-  const { groups, userId, direct, link } = facts;
-  const names = (matches: (group: GroupConfig) => boolean) => groups.filter(matches).map(({ name }) => name);
-  const fromProvider = names((group) => idpGroupNames(group, link).length > 0);
-  const fresh = isStale(facts) ? [] : fromProvider;
-  const listed = names((group) => group.members.includes(userId));
-  const verified = new Set(withParentGroups(groups, [...listed, ...fresh]));
-  const counted = new Set(withParentGroups(groups, [...direct, ...fresh]));
-  const strengthOf = (group: GroupName): MembershipStrength =>
-    verified.has(group) ? "sure" : counted.has(group) ? "weak" : "lapsed";
-  return withParentGroups(groups, [...direct, ...fromProvider]).map((group) => ({ group, is: strengthOf(group) }));
+  return facts.groups.flatMap(({ name: group }) => {
+    const is = membershipIn(group, facts);
+    return is === null ? [] : { group, is };
+  });
 }
+
+/** Returns the strongest source of one group, or null if the person is not in it. */
+export function membershipIn(name: GroupName, facts: MembershipFacts): MembershipStrength | null {
+  const { groups, userId, direct, link } = facts;
+  const sources = sourcesByGroup(groups).get(name) ?? [];
+  const isDirect = sources.some((group) => direct.includes(group.name));
+  const isFromProvider = sources.some((group) => idpGroupNames(group, link).length > 0);
+  if (!isDirect && !isFromProvider) return null;
+
+  if (isFromProvider && !isStale(facts)) return "sure";
+  if (sources.some((group) => group.members.includes(userId))) return "sure";
+  return isDirect ? "weak" : "lapsed";
+}
+
+/** For each group: itself and the groups nested in it. */
+const sourcesByGroup = memoizeWeak((groups: readonly GroupConfig[]): ReadonlyMap<GroupName, readonly GroupConfig[]> => {
+  const byName = new Map(groups.map((group) => [group.name, group]));
+  const sourcesOf = (name: GroupName) => withNestedGroups(groups, name).flatMap((inner) => byName.get(inner) ?? []);
+  return new Map(groups.map(({ name }) => [name, sourcesOf(name)]));
+});
 
 /**
  * Returns the provider's groups that the person may be in while their sign-in is missing or outdated. Restrictions on

@@ -15,6 +15,7 @@ import {
   type MembershipFacts,
   type MembershipStrength,
   membership,
+  membershipIn,
   unknownGroups,
 } from "./membership.ts";
 
@@ -78,8 +79,8 @@ function withLink(person: Person, linkContext: LinkContext): Person {
 /** Null if the person is not in the group. Every card lists whole groups, so this computes only what a list needs. */
 function toMember(person: Person, group: GroupName, linkContext: LinkContext): Member | null {
   const facts = membershipFacts(person, linkContext);
-  const strength = membership(facts).find((found) => found.group === group)?.is;
-  if (strength === undefined) return null;
+  const strength = membershipIn(group, facts);
+  if (strength === null) return null;
   const human = humanIdOf(person.account, facts.link);
   const others = linkContext.linkCache.linkedIds(person.account).filter((id) => id !== human);
   const ref = { human, userId: facts.userId, name: person.name };

@@ -1,6 +1,7 @@
 // Tests group membership: its sources, which groups are weak, and a person's assurance level.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import fc from "fast-check";
 import { asGroupName } from "../../src/core/ids.ts";
 import { findGroupCycles, withNestedGroups, withParentGroups } from "../../src/core/policy/groups.ts";
 import type { GroupConfig } from "../../src/core/policy/policy.ts";
@@ -112,4 +113,40 @@ test("groups within groups are resolved over any depth, and circles are named wi
   ]);
   assert.deepEqual(findGroupCycles(groups), []);
   assert.deepEqual([...withNestedGroups(ring, g("a"))].sort(), ["a", "b", "c", "x"], "a circle ends");
+});
+
+test("law: a group is as strong as the best source of any group nested in it", () => {
+  const names = ["a", "b", "c", "d", "e"];
+  const configOf = (name) =>
+    fc
+      .record({
+        groups: fc.subarray(names, { maxLength: 2 }),
+        members: fc.subarray(["U1"]),
+        idpGroups: fc.subarray(["sre"]),
+      })
+      .map((config) => group(name, config));
+  const link = fc.constantFrom(null, makeLink("ana", { groups: ["sre"] }));
+  const now = fc.constantFrom(start + hour, start + 12 * hour);
+  const drawn = fc.record({ groups: fc.tuple(...names.map(configOf)), direct: fc.subarray(names), link, now });
+
+  fc.assert(
+    fc.property(drawn, (more) => {
+      const namesWhere = (matches) => more.groups.filter(matches).map(({ name }) => name);
+      const ofProvider = namesWhere(({ idpGroups }) => more.link !== null && idpGroups.length > 0);
+      const fresh = more.now === start + hour ? ofProvider : [];
+      const sure = withParentGroups(more.groups, [...fresh, ...namesWhere(({ members }) => members.length > 0)]);
+      const weak = withParentGroups(more.groups, more.direct);
+      const strengthOf = (name) => {
+        if (sure.includes(name)) return "sure";
+        return weak.includes(name) ? "weak" : "lapsed";
+      };
+
+      const all = withParentGroups(more.groups, [...more.direct, ...ofProvider]);
+      assert.deepEqual(
+        membership(facts(more)),
+        all.map((name) => ({ group: name, is: strengthOf(name) })),
+      );
+    }),
+    { numRuns: 1_000 },
+  );
 });

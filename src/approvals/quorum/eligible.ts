@@ -66,6 +66,7 @@ export function findEligibleApprovers(request: Request, candidates: readonly Can
   });
   const approvers = onePerHuman(helpers.map(({ candidate }) => candidate));
   const approversFor = (alternative: Need) => {
+    if (alternative === requirement.need) return approvers;
     const helpsAlternative = cachedCanHelp(openPart(alternative, voters), voters);
     return onePerHuman(helpers.filter(({ places }) => helpsAlternative(places)).map(({ candidate }) => candidate));
   };

@@ -232,9 +232,14 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     }
   }
 
-  const several: Directory["several"] = (userIds) => {
-    const [groupsOf, maxAgeMs] = [peekGroups(), Math.max(userMaxAgeMs, groupMaxAgeMs())];
-    return Promise.all(userIds.map((userId) => peekPerson(userId, groupsOf) ?? lookUp(userId, maxAgeMs)));
+  const several: Directory["several"] = async (userIds) => {
+    const groupsOf = peekGroups();
+    const cached = userIds.map((userId) => peekPerson(userId, groupsOf));
+    // `Promise.all` would make a promise for each member of a group, on every card.
+    if (cached.every((found) => found !== null)) return cached;
+
+    const maxAgeMs = Math.max(userMaxAgeMs, groupMaxAgeMs());
+    return Promise.all(userIds.map((userId, index) => cached[index] ?? lookUp(userId, maxAgeMs)));
   };
 
   return {
