@@ -1,5 +1,6 @@
 // Restores the zero values that the API server omits, so that a diff shows 4 → 0 and not 4 → nothing.
 
+import { memoizeWeak } from "../core/async/memoize.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { fullName } from "../core/kube/kube.ts";
 import { isBuiltInGroup } from "../core/policy/built-in-groups.ts";
@@ -26,11 +27,11 @@ const leftOutWhenZero: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the before and after that people and agents see. Secrets become tags, whenever the plan was stored. */
-export function changeSides(change: PreviewedChange): RedactedChange {
+export const changeSides = memoizeWeak((change: PreviewedChange): RedactedChange => {
   const { before, after } = withZeros(displayedChange(change));
   const name = fullName(change.object);
   return change.isCopy ? redactStored(name, { before, after }) : redactSides(name, before, after);
-}
+});
 
 /** Adds to each side the zeros that it omits, where the other side has a value. */
 export function withZeros({ before, after }: RedactedChange): RedactedChange {

@@ -10,23 +10,48 @@ const maxCachedRequests = 100;
 /** A usual request has a quarter of this. One with a manifest can have megabytes. */
 const maxCachedChars = 20_000;
 
-/** Holds nothing decrypted. */
-const cache = lruCache<string, { readonly body: string; readonly request: Request }>(maxCachedRequests);
-
-export function requestBody(request: Request): string {
-  return JSON.stringify({ ...request, plan: toStoredPlan(request.plan) });
+interface Parsed {
+  readonly body: string;
+  readonly request: Request;
+  /** How a body with this plan ends. The plan is most of a body, and few steps change it. */
+  readonly ending: string;
 }
 
-/** The result may be shared, and is then frozen. A cached one is used only for the very text that was just read. */
+/** Holds nothing decrypted. */
+const cache = lruCache<string, Parsed>(maxCachedRequests);
+
+const endingWith = (plan: StoredPlan): string => `,"plan":${JSON.stringify(plan)}}`;
+
+export function requestBody({ plan, ...rest }: Request): string {
+  const cached = cache.get(rest.id);
+  const ending = cached?.request.plan === plan ? cached.ending : endingWith(toStoredPlan(plan));
+  return JSON.stringify(rest).slice(0, -1) + ending;
+}
+
+/** The result may be shared, and is then frozen. What is cached is used only for the very text that was just read. */
 export function parseRequestBody({ id, body }: Pick<RequestRow, "id" | "body">): Request {
   const cached = cache.get(id);
   if (cached?.body === body) return cached.request;
+  if (body.length > maxCachedChars) return toRequest(JSON.parse(body));
+
+  const parsed = cached !== undefined && body.endsWith(cached.ending) ? withSamePlan(body, cached) : parseWhole(body);
+  cache.set(id, parsed);
+  return parsed.request;
+}
+
+const toRequest = (stored: StoredRequest): Request => ({ ...stored, plan: fromStoredPlan(stored.plan) });
+
+function parseWhole(body: string): Parsed {
   const stored = JSON.parse(body) as StoredRequest;
-  const request = { ...stored, plan: fromStoredPlan(stored.plan) };
-  if (body.length > maxCachedChars) return request;
+  const request = toRequest(stored);
   deepFreeze(request);
-  cache.set(id, { body, request });
-  return request;
+  return { body, request, ending: endingWith(stored.plan) };
+}
+
+function withSamePlan(body: string, { ending, request: { plan } }: Parsed): Parsed {
+  const rest = JSON.parse(`${body.slice(0, -ending.length)}}`) as Omit<Request, "plan">;
+  deepFreeze(rest);
+  return { body, request: Object.freeze({ ...rest, plan }), ending };
 }
 
 function deepFreeze(value: object): void {

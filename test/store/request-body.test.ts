@@ -45,3 +45,36 @@ test("a large request is not kept in memory", async (t) => {
   const { read } = await stored(t, sampleRequest({ reason: "x".repeat(20_000) }));
   assert.notEqual(await read(), await read());
 });
+
+test("a step that leaves the plan alone shares it, and any other plan is written and read anew", async (t) => {
+  const { store, read } = await stored(t, sampleRequest({ reason: "first" }));
+  const step = async (changed) => {
+    const before = await read();
+    const next = { ...before, ...changed, revision: before.revision + 1 };
+    await store.transact((tx) => tx.requests.replace(next, before.revision));
+    assert.deepEqual(await read(), next);
+    return read();
+  };
+  const { plan } = await read();
+
+  const samePlan = await step({ reason: '"}, "plan": {' });
+  assert.equal(samePlan.plan, plan);
+  assert.throws(() => samePlan.votes.push({}), /not extensible/);
+
+  const otherPlan = await step({ plan: { ...plan, title: "Scale checkout in shop to 4" } });
+  assert.equal(otherPlan.plan.title, "Scale checkout in shop to 4");
+});
+
+test("a plan that another process changed is parsed again, and is not written back as it was", async (t) => {
+  const { directory, store, read } = await stored(t, sampleRequest());
+  await read();
+  const other = new DatabaseSync(join(directory, "store.db"));
+  t.after(() => other.close());
+  other.exec("UPDATE requests SET body = replace(body, 'in shop to 3', 'in shop to 4')");
+
+  const changed = await read();
+  await store.transact((tx) => tx.requests.replace({ ...changed, revision: 2 }, 1));
+
+  const { body } = other.prepare("SELECT body FROM requests").get();
+  assert.equal(JSON.parse(body).plan.title, "Scale checkout in shop to 4");
+});

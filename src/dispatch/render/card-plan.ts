@@ -19,6 +19,7 @@ import { scaledPart } from "../../changes/render/scaled.ts";
 import { shownRisks } from "../../changes/render/shown-risks.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
 import { scalesSeveral } from "../../changes/scaled.ts";
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { foldParts } from "../../core/messages/folded.ts";
 import type { Piece } from "../../core/messages/message.ts";
@@ -37,7 +38,8 @@ import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 const linesShown = 8;
 const objectsShown = 5;
 
-export function cardChangeParts(plan: Plan): readonly Piece[] {
+/** A card is drawn again at each step, from the same plan. */
+export const cardChangeParts = memoizeWeak((plan: Plan): readonly Piece[] => {
   const direct = objectChanges(plan.changes);
   const committed = (findCommit(plan.changes)?.objects ?? []).filter(
     ({ object }) => !direct.some((change) => fullName(change.object) === fullName(object)),
@@ -63,7 +65,7 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
     // For a setting, the notes say when it takes effect. Notes about objects are shown in the form.
     ...(objects.length > 0 ? [] : plan.notes.map((note) => ({ kind: "small", text: sentence(note) }) as const)),
   ];
-}
+});
 
 function objectParts(plan: Plan, objects: readonly PreviewedChange[]): readonly Piece[] {
   if (scalesSeveral(plan)) return [scaledPart(objects)];
