@@ -93,7 +93,7 @@ function watch(client: SocketModeClient, log: Log): SlackSocket {
   client.on("ws_message", (data: unknown, isBinary: unknown) => {
     const overLimit = typeof data === "string" ? checkJsonLimits(data) : null;
     if (overLimit !== null) return log.warn("a message of Slack was dropped", { problem: overLimit.problem });
-    const notice = typeof data === "string" && data.length < 4_096 ? parseSocketNotice(data) : null;
+    const notice = typeof data === "string" && mayBeNotice(data) ? parseSocketNotice(data) : null;
     if (notice?.kind === "goodbye") return leaving.resolve(notice.reason);
     if (notice?.kind === "hello") appSockets = notice.count;
     for (const listener of sdkListeners) listener.call(client, data, isBinary);
@@ -104,6 +104,10 @@ function watch(client: SocketModeClient, log: Log): SlackSocket {
 type SocketNotice =
   | { readonly kind: "hello"; readonly count: number | null }
   | { readonly kind: "goodbye"; readonly reason: string };
+
+/** The SDK parses every message again, so only these few are parsed here. */
+const mayBeNotice = (text: string): boolean =>
+  text.length < 4_096 && (text.includes('"hello"') || text.includes('"disconnect"'));
 
 /** docs.slack.dev/apis/events-api/using-socket-mode */
 function parseSocketNotice(text: string): SocketNotice | null {

@@ -1,6 +1,6 @@
 // Reduces a Slack message to its letters and digits, to compare what the bot sent with what Slack shows.
 import type { Json } from "../../../core/json/json.ts";
-import { at } from "../../../core/json/json.ts";
+import { at, isJsonObject } from "../../../core/json/json.ts";
 
 /** Slack returns emoji as `:name:` (docs.slack.dev/messaging/formatting-message-text). Some hold a letter or a digit: ℹ, 1️⃣. */
 const emoji =
@@ -23,17 +23,15 @@ export function comparableText(message: Json): string {
 /** Rich text may come back split at each emoji, so its pieces are joined without a separator. */
 function extractText(value: Json | undefined): string {
   if (Array.isArray(value)) return value.map(extractText).join("");
-  if (typeof value !== "object" || value === null) return "";
-  const type = at(value, "type");
+  if (!isJsonObject(value)) return "";
+  const { type } = value;
   if (type === "emoji") return anyEmoji;
   // Slack may return the keys in another order.
-  const texts = Object.keys(value)
-    .sort()
-    .map((key) => {
-      const item = at(value, key);
-      if (typeof item !== "string") return extractText(item);
-      if (!shownKeys.includes(key)) return "";
-      return type === "text" ? item : `|${item}|`;
-    });
-  return texts.join("");
+  let text = "";
+  for (const key of Object.keys(value).sort()) {
+    const item = value[key];
+    if (typeof item !== "string") text += extractText(item);
+    else if (shownKeys.includes(key)) text += type === "text" ? item : `|${item}|`;
+  }
+  return text;
 }
