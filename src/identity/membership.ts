@@ -40,21 +40,21 @@ export function membership(
 /** Returns the strongest source of one group, or null if the person is not in it. */
 export function membershipIn(name: GroupName, facts: MembershipFacts): MembershipStrength | null {
   const { groups, userId, direct, link } = facts;
-  const sources = sourcesByGroup(groups).get(name) ?? [];
-  const isDirect = sources.some((group) => direct.includes(group.name));
-  const isFromProvider = sources.some((group) => idpGroupNames(group, link).length > 0);
+  const nested = nestedByGroup(groups).get(name) ?? [];
+  const isDirect = nested.some((group) => direct.includes(group.name));
+  const isFromProvider = nested.some((group) => idpGroupNames(group, link).length > 0);
   if (!isDirect && !isFromProvider) return null;
 
   if (isFromProvider && !isStale(facts)) return "sure";
-  if (sources.some((group) => group.members.includes(userId))) return "sure";
+  if (nested.some((group) => group.members.includes(userId))) return "sure";
   return isDirect ? "weak" : "lapsed";
 }
 
 /** For each group: itself and the groups nested in it. */
-const sourcesByGroup = memoizeWeak((groups: readonly GroupConfig[]): ReadonlyMap<GroupName, readonly GroupConfig[]> => {
+const nestedByGroup = memoizeWeak((groups: readonly GroupConfig[]): ReadonlyMap<GroupName, readonly GroupConfig[]> => {
   const byName = new Map(groups.map((group) => [group.name, group]));
-  const sourcesOf = (name: GroupName) => withNestedGroups(groups, name).flatMap((inner) => byName.get(inner) ?? []);
-  return new Map(groups.map(({ name }) => [name, sourcesOf(name)]));
+  const nestedIn = (name: GroupName) => withNestedGroups(groups, name).flatMap((inner) => byName.get(inner) ?? []);
+  return new Map(groups.map(({ name }) => [name, nestedIn(name)]));
 });
 
 /**

@@ -8,7 +8,10 @@ import { tagMask, tagSecret } from "./redact.ts";
 /** Each process has one key, so that no code can show a diff without it. It is random until the bot sets its own. */
 let processKey: Uint8Array | null = null;
 
-/** With the bot's kept key, a card and its form have the same tags on every replica and after a restart. */
+/**
+ * With the bot's kept key, a card and its form have the same tags on every replica and after a restart. Set it before
+ * any card is drawn, since a plan keeps the tags that it was first shown with.
+ */
 export function setDiffTagKey(key: Uint8Array): void {
   processKey = key;
 }

@@ -22,13 +22,14 @@ const cache = lruCache<string, Parsed>(maxCachedRequests);
 
 const endingWith = (plan: StoredPlan): string => `,"plan":${JSON.stringify(plan)}}`;
 
+/** The plan goes last, so that a reader can tell by the body's end whether it has parsed that plan before. */
 export function requestBody({ plan, ...rest }: Request): string {
   const cached = cache.get(rest.id);
   const ending = cached?.request.plan === plan ? cached.ending : endingWith(toStoredPlan(plan));
   return JSON.stringify(rest).slice(0, -1) + ending;
 }
 
-/** The result may be shared, and is then frozen. What is cached is used only for the very text that was just read. */
+/** The result may be shared, and is then frozen. A cached request or plan is used only if the row has its very text. */
 export function parseRequestBody({ id, body }: Pick<RequestRow, "id" | "body">): Request {
   const cached = cache.get(id);
   if (cached?.body === body) return cached.request;

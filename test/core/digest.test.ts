@@ -67,6 +67,7 @@ test("law: two values are the same exactly if their canonical texts are", () => 
 test("values that JSON cannot hold are not the same, and a missing value is not null", () => {
   assert.equal(sameJson({ at: new Date(0) }, { at: new Date(1) }), false);
   assert.equal(sameJson({ a: undefined }, { b: undefined }), false);
+  assert.equal(sameJson(new Array(1), [5]), false);
   assert.equal(sameJson(undefined, null), false);
   assert.equal(sameJson(undefined, undefined), true);
 });

@@ -75,11 +75,12 @@ function isInOrder(value: Json): boolean {
   return true;
 }
 
-/** Whether both have the same canonical JSON. Anything that JSON can't hold equals only itself. */
+/** Whether both have the same canonical JSON. Anything that JSON can't hold is compared with `===`. */
 export function sameJson(a: Json | undefined, b: Json | undefined): boolean {
   if (a === b) return true;
+  // Unlike `every`, `findIndex` skips no hole.
   if (Array.isArray(a) && Array.isArray(b))
-    return a.length === b.length && a.every((item, index) => sameJson(item, b[index]));
+    return a.length === b.length && a.findIndex((item, index) => !sameJson(item, b[index])) === -1;
   if (!isPlainObject(a) || !isPlainObject(b)) return false;
 
   const keys = Object.keys(a);

@@ -8,7 +8,7 @@ import type { Feature } from "../../dispatch/feature.ts";
 import { watchForWrites } from "./wake-on-write.ts";
 
 /** Each `import()` resolves its path again, which is a twentieth of the work of a `status`. */
-let statusModule: Promise<typeof import("./status.ts")> | undefined;
+let statusModule: typeof import("./status.ts") | undefined;
 
 /** Most changes and answers have nothing to do with a timed edit, so the other files are loaded when they are needed. */
 export const timedEditsFeature: Feature = {
@@ -53,7 +53,7 @@ export const timedEditsFeature: Feature = {
   async afterRead(deps, read, answer) {
     if (read.invoked.action.name !== "status" || isRefusal(answer)) return answer;
 
-    statusModule ??= import("./status.ts");
-    return (await statusModule).withTimedEdits(deps, read, answer);
+    statusModule ??= await import("./status.ts");
+    return statusModule.withTimedEdits(deps, read, answer);
   },
 };

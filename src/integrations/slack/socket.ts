@@ -105,7 +105,7 @@ type SocketNotice =
   | { readonly kind: "hello"; readonly count: number | null }
   | { readonly kind: "goodbye"; readonly reason: string };
 
-/** The SDK parses every message again, so only these few are parsed here. */
+/** The SDK parses every message again, so only a possible `hello` or `disconnect` is parsed here. */
 const mayBeNotice = (text: string): boolean =>
   text.length < 4_096 && (text.includes('"hello"') || text.includes('"disconnect"'));
 

@@ -105,17 +105,17 @@ async function withNeighbours({ cluster, overview }: ServiceQuery, object: Objec
 }
 
 /** For an overview, the versions of the Services and Rollouts that raised no doubt. Most readers see the same ones. */
-const doubtless = new WeakMap<Overview, string>();
+const versionsWithoutDoubt = new WeakMap<Overview, string>();
 
 function findDoubtsOnce(query: ServiceQuery, services: readonly Live[]): readonly Doubt[] {
   const { overview, rollouts } = query;
   const versions = [...services, ...rollouts]
     .map(({ ref, object }) => `${ref.uid}@${textAt(object, "metadata", "resourceVersion")}`)
     .join(" ");
-  if (doubtless.get(overview) === versions) return [];
+  if (versionsWithoutDoubt.get(overview) === versions) return [];
 
   const doubts = findOwnDoubts(query, services, overview.workloads);
-  if (doubts.length === 0) doubtless.set(overview, versions);
+  if (doubts.length === 0) versionsWithoutDoubt.set(overview, versions);
   return doubts;
 }
 
