@@ -74,6 +74,15 @@ const rules = `groups:
 /** Its own pods answer at the rates that they were given; nothing listens at the second address. */
 const withinMs = 30_000;
 
+/** Prometheus spreads first scrapes and evaluations over their interval. The rule fails only once two targets have data. */
+async function waitUntilAllEvaluated(prometheus) {
+  for (const until = Date.now() + withinMs; Date.now() < until; await pause(200)) {
+    const [targets, found] = await Promise.all([prometheus.targets(), prometheus.rules()]);
+    if (isRefusal(targets) || isRefusal(found)) continue;
+    if (targets.every(({ health }) => health !== "unknown") && found.some(({ error }) => error)) return;
+  }
+}
+
 test("Debian's Prometheus answers the named queries, and tells its targets and rules", async (t) => {
   const shop = await startShop(t);
   const prometheus = await real(t, { shop: [shop, "127.0.0.1:1"], rules });
@@ -110,6 +119,7 @@ test("Debian's Prometheus answers the named queries, and tells its targets and r
   assert.deepEqual(await rounded("latency", "checkout"), [[{}, 0.1]]);
   assert.deepEqual(await rounded("memory", "checkout"), [[{ container: "checkout" }, 1_000]]);
   for (const name of ["rate", "cpu", "throttled", "restarts"]) await rounded(name, "checkout");
+  await waitUntilAllEvaluated(prometheus);
   const targets = await prometheus.targets();
   assert.ok(!isRefusal(targets));
   assert.deepEqual(targets.map(({ job, health }) => `${job} ${health}`).sort(), ["itself up", "shop down", "shop up"]);
