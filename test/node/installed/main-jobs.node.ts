@@ -46,7 +46,7 @@ test("the four main jobs after init", async (t) => {
 
   await t.test("delete a pod", async () => {
     const pod = (await run("kubectl -n shop get pods --field-selector status.phase=Running -o name")).trim();
-    assert.match(await change(`delete ${pod} -n shop because it is stuck`), /Its ReplicaSet replaces/);
+    assert.match(await change(`delete ${pod} -n shop because it is stuck`), /The ReplicaSet starts new pods/);
     assert.ok(!(await run("kubectl -n shop get pods -o name")).includes(pod));
   });
 
