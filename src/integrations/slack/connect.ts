@@ -253,6 +253,7 @@ function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<Sl
     blockSupport,
     selects: selectSupport(slackSession.mode, clock),
     peopleFirst,
+    homeUpdates: new Map(),
     command: settings.command.replace(/^\//, ""),
     files: {
       api: clients.lookup,

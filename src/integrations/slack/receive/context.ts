@@ -37,6 +37,8 @@ export interface SlackContext {
   readonly blockSupport: BlockSupport;
   readonly selects: SelectSupport;
   readonly peopleFirst: ReplyPriority;
+  /** By person, the end of the last update of their Home tab, while one is under way. */
+  readonly homeUpdates: Map<string, Promise<void>>;
   /** The direct message channel with a person. */
   directChannel(userId: string): Promise<string>;
   /** A plot as PNG. Rejects when it can't be drawn. */

@@ -24,7 +24,27 @@ export async function refreshHomeAfterVote(
   if (callbackId === callbacks.vote && readVoteMemo(metadata)?.channelId === "") await handleHome(slack, userId);
 }
 
+/**
+ * A process updates a person's tab in order. Else a slow rendering would replace a later one, and ask for a vote that was
+ * cast. Of the updates that wait, only the last renders.
+ */
 export async function handleHome(slack: SlackContext, userId: string): Promise<void> {
+  const { homeUpdates } = slack;
+  const earlier = homeUpdates.get(userId);
+  const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+  homeUpdates.set(userId, ended);
+  const isLast = (): boolean => homeUpdates.get(userId) === ended;
+
+  try {
+    await earlier;
+    if (isLast()) await publishHome(slack, userId);
+  } finally {
+    if (isLast()) homeUpdates.delete(userId);
+    end();
+  }
+}
+
+async function publishHome(slack: SlackContext, userId: string): Promise<void> {
   const content = await withTimeout(slack.clock, 10_000, slack.surface.home(toAccount(userId, slack.home)), () => null);
   if (content === null) return slack.log.warn("the home tab was not ready in time", { user: userId });
   const view = homeView(isRefusal(content) ? refusalMessage(content) : content);
