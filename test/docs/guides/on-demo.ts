@@ -98,8 +98,10 @@ export class DemoPlayer {
       assert.equal(this.#cards().length, cardsBefore, `“${line}” got a card`);
       return false;
     }
+    // A press names no channel, so it may have been in one.
+    const mayBeInIncident = !/^\w+ in #(?!inc-)/.test(line);
     // A diagnosis has the icon of a refusal.
-    const refusals = this.#screen.recentRefusals().filter((text) => !text.includes("How I know"));
+    const refusals = this.#screen.recentRefusals(mayBeInIncident).filter((text) => !text.includes("How I know"));
     const unforeseen = refusals.filter((text) => !isForeseen(page, line, text));
     assert.deepEqual(unforeseen, [], `${page.name}.md: the demo refuses “${line}”`);
     return true;

@@ -80,8 +80,14 @@ export class Screen {
     return this.#shown.map(({ text }) => text).filter((text) => refusal.test(text) && !isQuoted(text));
   }
 
-  recentRefusals(): readonly string[] {
-    return this.#shown.slice(this.#stepStart).flatMap(({ text }) => (refusal.test(text) ? [text] : []));
+  /** A post in an incident's channel may come late and have a refusal's icon. It answers no line typed elsewhere. */
+  recentRefusals(mayBeInIncident: boolean): readonly string[] {
+    const isInIncident = ({ message }: Shown): boolean =>
+      message !== null && this.#slack.channel(message.channel)?.name.startsWith("inc-") === true;
+    return this.#shown
+      .slice(this.#stepStart)
+      .filter((shown) => refusal.test(shown.text) && (mayBeInIncident || !isInIncident(shown)))
+      .map(({ text }) => text);
   }
 
   recentText(): string {
