@@ -127,7 +127,7 @@ export const ciTiers: readonly CiTier[] = [
     name: "node",
     command: ["run", "test:node", "--"],
     needs: {
-      packages: ["asciinema", "chromium", "iproute2", "procps", "tmux"],
+      packages: ["asciinema", "chromium", "iproute2", "procps", "prometheus", "tmux"],
       programs: [...clusterComponents, "kubelet", "helm"],
     },
     usesPackage: true,
