@@ -9,7 +9,7 @@ import type { AuditHead } from "./backend.ts";
 import { readFreeBytes } from "./faults.ts";
 import type { Row } from "./worker-messages.ts";
 
-/** Whether a live process holds the data directory. Takes no lock, which would keep a bot from starting. */
+/** Whether a live process holds the data directory. A bot that starts meanwhile waits for this read to end. */
 export function isInUse(directory: string): boolean {
   const file = join(directory, "store.lock");
   if (!existsSync(file)) return false;

@@ -51,13 +51,17 @@ function openDatabase(file: string, settings: WorkerSettings): DatabaseSync {
   return db;
 }
 
+/** `isInUse` holds a read lock for one query. This allows for a process that gets no CPU meanwhile. */
+const waitForReadersMs = 5_000;
+
 /** The lock is held as long as the process lives. The kernel releases it if the process is killed. */
 export function lockDirectory(directory: string): DatabaseSync {
   const file = join(directory, "store.lock");
   closeSync(openSync(file, "a", 0o600));
   const db = new DatabaseSync(file, { timeout: 0 });
-  // A journal file would need room on the disk.
-  db.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
+  // A journal file would need room on the disk. This reads the file, so it fails at once if the lock is held.
+  db.exec("PRAGMA journal_mode = MEMORY");
+  db.exec(`PRAGMA busy_timeout = ${waitForReadersMs}; BEGIN EXCLUSIVE`);
   return db;
 }
 

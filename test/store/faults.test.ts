@@ -6,11 +6,12 @@ import { chmodSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, write
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { hashRecord } from "../../src/audit/chain.ts";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
 import { checkFreeSpace } from "../../src/store/faults.ts";
+import { isInUse } from "../../src/store/offline.ts";
 import { openStore } from "../../src/store/open.ts";
 import { StoreInUse } from "../../src/store/worker-client.ts";
 import { processCpuMs } from "../support/cpu-time.ts";
@@ -56,6 +57,27 @@ test("another process on the same directory is refused with the same sentence", 
   const [code] = await once(other, "close");
   assert.equal(code, 1);
   assert.match(said, /StoreInUse.*is in use by another Countersign process/);
+});
+
+test("a command that asks whether the directory is in use does not keep a bot from starting", async (t) => {
+  const directory = temporaryDirectory(t);
+  await (await temporaryStore(t, { directory })).close();
+  // What `isInUse` holds while it reads.
+  const asking = new DatabaseSync(join(directory, "store.lock"), { readOnly: true });
+  asking.exec("BEGIN; SELECT COUNT(*) FROM sqlite_schema");
+
+  let isSettled = false;
+  const opening = temporaryStore(t, { directory }).finally(() => {
+    isSettled = true;
+  });
+  const release = async () => {
+    while (!isSettled && !isInUse(directory)) await setTimeout(5);
+    asking.close();
+  };
+  const [store] = await Promise.all([opening, release()]);
+
+  assert.equal(await store.audit.head(), null);
+  assert.equal(isInUse(directory), true);
 });
 
 test("a directory that is gone acknowledges nothing", async (t) => {
