@@ -50,6 +50,7 @@ const machine: Machine = {
 
 const npmCi: Row = { name: "npm ci", seconds: Number(process.env.CI_INSTALL_SECONDS ?? 0), result: "passed", note: "" };
 const rows = [npmCi, ...(await executeCi(plan, machine))];
-print(readFileSync(failureLog, "utf8"));
 print(formatSummary(plan, { rows, seconds: npmCi.seconds + process.uptime(), flaky: readFileSync(flakyLog, "utf8") }));
+// Last, since a log that is cut keeps its end, and the summary's lists of files are long.
+print(readFileSync(failureLog, "utf8"));
 process.exit(hasPassed(rows) ? 0 : 1);
