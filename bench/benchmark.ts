@@ -242,9 +242,9 @@ export const benchmarks: readonly Benchmark[] = [
 ];
 
 export const soakMinutes = 60;
-export const soakSpeed = 3;
+export const soakSpeed = 1;
 
-/** Takes over half an hour: only when it is asked for. */
+/** Takes over an hour and a half: only when it is asked for. */
 export const soak: Benchmark = {
   name: "soak",
   summary:
