@@ -1,6 +1,7 @@
 // Runs the built program as a child process with a capped heap and a probe on its main thread.
 import { fork } from "node:child_process";
 import { once } from "node:events";
+import { heapFlags } from "../../src/cli/heap.ts";
 import { until } from "../../test/cluster/until.ts";
 import { sendCommand } from "../../test/support/chat.ts";
 import { ana } from "../../test/support/test-env.ts";
@@ -20,8 +21,8 @@ export interface CappedBot {
   stop(): Promise<void>;
 }
 
-/** Without the second flag V8 sizes the young generation by the machine's memory, outside the first cap. */
-const heapCap = ["--max-old-space-size=384", "--max-semi-space-size=16"];
+/** The flags that a bot chooses in a container of 512 Mi. */
+const heapCap = heapFlags(512 * 2 ** 20, "");
 
 export async function startCappedBot(program: string, around: Services, mode: "socket" | "http"): Promise<CappedBot> {
   const { slack, configFile, baseUrl } = around.testEnv;

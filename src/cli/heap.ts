@@ -6,9 +6,16 @@ import { totalmem } from "node:os";
 const mebibyte = 1024 * 1024;
 const oldSpace = "--max-old-space-size";
 const semiSpace = "--max-semi-space-size";
+const initialOldSpace = "--initial-old-space-size";
 
 /** From 2 GiB on, V8 lets a heap grow to four times its live size before it collects; below, to twice at most. */
 const defaultHeapMb = 1_536;
+
+/**
+ * No full collection starts in a smaller heap. V8 alone starts one at a multiple of what the last one left, which varies,
+ * and keeps the pages of its largest heap so far: resident memory then creeps up under a steady load.
+ */
+const firstCollectionMb = 128;
 
 /** The memory for Node itself, the young generation and the threads. */
 const nonHeapMb = 128;
@@ -45,9 +52,15 @@ export function heapFlags(limitBytes: number | null, existingFlags: string, user
   const [oldMb, semiMb] = heapSizes(limitBytes === null ? null : limitBytes / mebibyte, user);
   const isUnset = (flag: string) =>
     ![flag, "--max-heap-size"].some((name) => existingFlags.replaceAll("_", "-").includes(name));
+
+  // V8 starts to collect when one more young generation would not fit.
+  const initialMb = firstCollectionMb + semiMb;
+  const hasRoom = user === "bot" && isUnset(oldSpace) && oldMb >= 2 * initialMb;
+
   return [
     ...(isUnset(oldSpace) ? [`${oldSpace}=${oldMb}`] : []),
     ...(isUnset(semiSpace) ? [`${semiSpace}=${semiMb}`] : []),
+    ...(hasRoom && isUnset(initialOldSpace) ? [`${initialOldSpace}=${initialMb}`] : []),
   ];
 }
 
@@ -77,5 +90,5 @@ export function restartWithHeapFlags(env: NodeJS.ProcessEnv, user: HeapUser): vo
  */
 export async function clearHeapFlags(): Promise<void> {
   const { setFlagsFromString } = await import("node:v8");
-  for (const flag of [oldSpace, semiSpace]) setFlagsFromString(`${flag}=0`);
+  for (const flag of [oldSpace, semiSpace, initialOldSpace]) setFlagsFromString(`${flag}=0`);
 }

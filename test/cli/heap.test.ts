@@ -4,13 +4,14 @@ import { test } from "node:test";
 import { findHeapUser, heapFlags } from "../../src/cli/heap.ts";
 
 const cases: readonly (readonly [limitMi: number | null, given: string, flags: string])[] = [
-  [null, "", "--max-old-space-size=1536 --max-semi-space-size=32"],
+  [null, "", "--max-old-space-size=1536 --max-semi-space-size=32 --initial-old-space-size=160"],
   [256, "", "--max-old-space-size=128 --max-semi-space-size=16"],
-  [512, "", "--max-old-space-size=384 --max-semi-space-size=16"],
-  [1_024, "--enable-source-maps", "--max-old-space-size=768 --max-semi-space-size=32"],
+  [512, "", "--max-old-space-size=384 --max-semi-space-size=16 --initial-old-space-size=144"],
+  [1_024, "--enable-source-maps", "--max-old-space-size=768 --max-semi-space-size=32 --initial-old-space-size=160"],
   [512, "--max-old-space-size=200", "--max-semi-space-size=16"],
   [512, "--max-old-space-size-percentage=50", "--max-semi-space-size=16"],
-  [512, "--max_semi_space_size=4", "--max-old-space-size=384"],
+  [512, "--max_semi_space_size=4", "--max-old-space-size=384 --initial-old-space-size=144"],
+  [512, "--initial-old-space-size=64", "--max-old-space-size=384 --max-semi-space-size=16"],
   [512, "--max-heap-size=400", ""],
 ];
 
