@@ -79,7 +79,21 @@ test("a write in the same second as the previous one is named too", () => {
   const second = written("settings", { at: clock.now(), by: "kubectl-edit" });
   const managedFields = [first, second].flatMap((one) => listAt(one, "metadata", "managedFields"));
   configMaps.put({ metadata: { ...mapAt(second, "metadata"), managedFields } });
-  assert.deepEqual(told().toSorted(), ["settings changed by kubectl-edit", "settings created by deploy-bot"]);
+  assert.deepEqual(told(), ["settings changed by kubectl-edit", "settings created by deploy-bot"]);
+});
+
+test("changes of one millisecond are listed newest first, also after each restart", () => {
+  let bot = begun();
+  bot.list();
+  for (const name of ["first", "second", "third"]) bot.configMaps.put(written(name, { at: bot.clock.now() }));
+
+  for (let restarts = 0; restarts < 3; restarts += 1) {
+    assert.deepEqual(
+      bot.recent.seen(all).changes.map(({ name }) => name),
+      ["third", "second", "first"],
+    );
+    bot = begun(bot.clock, bot.recent.toText(bot.clock.now()));
+  }
 });
 
 test("leaders, the certificates of every namespace and what a list repeats are no changes", () => {

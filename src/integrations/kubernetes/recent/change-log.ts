@@ -53,24 +53,25 @@ export class ChangeLog {
   /** The newest first. */
   list({ since, namespace, about }: ChangesQuery): readonly RecentChange[] {
     const from = Math.max(since, this.#now() - recentChangesRetentionMs);
-    return (about === undefined ? this.#changes : this.#changesOf(about))
-      .filter((change) => change.at >= from && (namespace === null || change.namespace === namespace))
-      .sort(newestFirst);
+    const changes = about === undefined ? this.#changes : this.#changesOf(about);
+    return newestFirst(
+      changes.filter((change) => change.at >= from && (namespace === null || change.namespace === namespace)),
+    );
   }
 
   all(): readonly RecentChange[] {
     return this.#sorted();
   }
 
-  /** Restores the changes that an earlier run of the bot saw. */
+  /** Restores the changes that an earlier run of the bot saw, the newest first. */
   restore(changes: readonly RecentChange[], droppedUntil: number | null): void {
     this.#droppedUntil = droppedUntil;
-    this.#trimTo([...changes, ...this.#changes].sort(newestFirst));
+    this.#trimTo(newestFirst([...changes.toReversed(), ...this.#changes]));
   }
 
   #sorted(): RecentChange[] {
     const from = this.#now() - recentChangesRetentionMs;
-    return this.#changes.filter(({ at }) => at > from).sort(newestFirst);
+    return newestFirst(this.#changes.filter(({ at }) => at > from));
   }
 
   #trimTo(sorted: readonly RecentChange[]): void {
@@ -97,7 +98,8 @@ export class ChangeLog {
 const objectName = ({ kind, namespace, name }: Pick<RecentChange, "kind" | "namespace" | "name">): string =>
   `${kind} ${namespace}/${name}`;
 
-const newestFirst = (a: RecentChange, b: RecentChange): number => b.at - a.at;
+/** A watch delivers several writes in one millisecond. Of those, the one that was added last is the newest. */
+const newestFirst = (added: readonly RecentChange[]): RecentChange[] => added.toReversed().sort((a, b) => b.at - a.at);
 
 function shouldMerge(last: RecentChange, next: SingleChange): boolean {
   if (last.request !== next.request) return false;

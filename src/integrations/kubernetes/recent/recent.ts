@@ -9,7 +9,13 @@ import {
 import { ChangeLog } from "./change-log.ts";
 import { nodes } from "./nodes.ts";
 import { settingsDetector } from "./settings.ts";
-import { type ChangeDetector, type ChangeTracker, type ObjectSnapshot, trackChanges } from "./tracker.ts";
+import {
+  type AddChanges,
+  type ChangeDetector,
+  type ChangeTracker,
+  type ObjectSnapshot,
+  trackChanges,
+} from "./tracker.ts";
 import { workloadDetector } from "./workloads.ts";
 import { WriteLog } from "./write-log.ts";
 
@@ -80,16 +86,19 @@ export class RecentChanges {
   }
 
   #addTracker<K extends ObjectSnapshot>(resource: string, detector: ChangeDetector<K>): ChangeTracker {
-    const add = (change: Parameters<ChangeLog["add"]>[0]): void => {
-      if (change.at + roundingMs <= this.#restoredUntil) return;
-      const isLogged =
-        change.at < this.#restoredUntil &&
-        this.#log.list({ since: change.at, namespace: null, about: [change] }).length > 0;
-      if (!isLogged) this.#log.add(change);
+    const add: AddChanges = (changes) => {
+      // The log lists first what was added last, and the changes of one write are to keep their order.
+      for (const change of changes.filter((one) => !this.#wasRestored(one)).reverse()) this.#log.add(change);
     };
     const tracker = trackChanges(detector, add, this.#now, this.#writes);
     this.#trackers.set(resource, tracker);
     return tracker;
+  }
+
+  #wasRestored(change: Pick<RecentChange, "kind" | "namespace" | "name" | "at">): boolean {
+    if (change.at + roundingMs <= this.#restoredUntil) return true;
+    if (change.at >= this.#restoredUntil) return false;
+    return this.#log.list({ since: change.at, namespace: null, about: [change] }).length > 0;
   }
 }
 

@@ -52,11 +52,12 @@ export interface ChangeTracker extends Sink {
   readonly isForbidden: boolean;
 }
 
-type AddChange = (change: Omit<RecentChange, "firstAt" | "times">) => void;
+/** Takes the changes that one write made. */
+export type AddChanges = (changes: readonly Omit<RecentChange, "firstAt" | "times">[]) => void;
 
 export function trackChanges<K extends ObjectSnapshot>(
   detector: ChangeDetector<K>,
-  add: AddChange,
+  add: AddChanges,
   now: () => number,
   writeLog: WriteLog,
 ): ChangeTracker {
@@ -73,10 +74,11 @@ export function trackChanges<K extends ObjectSnapshot>(
     const at = listedKeys !== null && (isFirst || written > before.written) ? Math.min(written * 1_000, now()) : now();
     const stamps = stampsIfRecent(object, now() - at);
     const seen = { at, stamps, writtenAt: ownWriteTime(written, before, writer) };
-    for (const { isByItself, field, ...change } of detected) {
+    const changes = detected.map(({ isByItself, field, ...change }) => {
       const by = writer.by ?? (field === undefined ? null : findManager(object, field));
-      add({ ...parseKey(objectKey(object)), ...seen, ...(isByItself ? noWriter : { ...writer, by }), ...change });
-    }
+      return { ...parseKey(objectKey(object)), ...seen, ...(isByItself ? noWriter : { ...writer, by }), ...change };
+    });
+    add(changes);
   };
   const logWrites = (object: JsonObject, before: K | undefined, next: K): void => {
     const { kind, writes } = detector;
@@ -100,7 +102,7 @@ export function trackChanges<K extends ObjectSnapshot>(
       const object = last ?? { metadata: parseKey(key) };
       writeLog.add({ kind, object, at: now(), writtenAt: before.written * 1_000, isFound: false }, deletion);
     }
-    for (const change of detector.deleted(before)) add({ ...parseKey(key), at: now(), ...noWriter, ...change });
+    add(detector.deleted(before).map((change) => ({ ...parseKey(key), at: now(), ...noWriter, ...change })));
   };
   const parseKey = (key: string) => {
     const [namespace = "", name = ""] = key.split("/");
