@@ -12,8 +12,8 @@ const initialOldSpace = "--initial-old-space-size";
 const defaultHeapMb = 1_536;
 
 /**
- * No full collection starts in a smaller heap. V8 alone starts one at a multiple of what the last one left, which varies,
- * and keeps the pages of its largest heap so far: resident memory then creeps up under a steady load.
+ * A growing heap is first collected in full at this size. V8 alone collects at a multiple of what the last collection left,
+ * which varies, and keeps the pages of its largest heap so far: resident memory then creeps up under a steady load.
  */
 const firstCollectionMb = 128;
 

@@ -6,6 +6,7 @@ import { runInNewContext } from "node:vm";
 import { type JsonObject, listAt, mapAt } from "../../../src/core/json/json.ts";
 import type { ChangesQuery, RecentChange } from "../../../src/core/ports/recent-changes.ts";
 import { RecentChanges } from "../../../src/integrations/kubernetes/recent/recent.ts";
+import { visibleChanges } from "../../../src/integrations/kubernetes/recent/visibility.ts";
 import { eventually, HandClock } from "../../support/hand-clock.ts";
 import { openScriptedAdapter } from "../../support/scripted-adapter.ts";
 import { sendJson } from "../../support/scripted-cluster.ts";
@@ -94,6 +95,25 @@ test("changes of one millisecond are listed newest first, also after each restar
     );
     bot = begun(bot.clock, bot.recent.toText(bot.clock.now()));
   }
+});
+
+test("a repeat is newer than another change of the same millisecond, also for a person who sees only some kinds", async () => {
+  const { clock, configMaps, secrets, list, recent } = begun();
+  list(written("settings", { at: 0 }));
+  clock.advance(minute);
+  configMaps.put(written("settings", { at: clock.now() }));
+  clock.advance(minute);
+  configMaps.put(written("other", { at: clock.now() }));
+  secrets.put(written("token", { at: clock.now() }));
+  configMaps.put(written("settings", { at: clock.now() }));
+
+  const reviews = { allowed: async ({ resource }) => resource !== "nodes" };
+  const { changes } = await visibleChanges(reviews, recent.seen(all), all);
+
+  assert.deepEqual(
+    changes.map(({ name, times }) => `${name} ${times}`),
+    ["settings 2", "token 1", "other 1"],
+  );
 });
 
 test("leaders, the certificates of every namespace and what a list repeats are no changes", () => {

@@ -21,9 +21,11 @@ type SingleChange = Omit<RecentChange, "firstAt" | "times">;
 
 export class ChangeLog {
   readonly #now: () => number;
-  #changes: RecentChange[] = [];
+  /** By index, in the order in which they were added or last repeated. */
+  readonly #changes = new Map<number, RecentChange>();
   /** The indexes of each object's changes. Every running check asks for one object's, every few seconds. */
   readonly #indexes = new Map<string, number[]>();
+  #nextIndex = 0;
   #droppedUntil: number | null = null;
 
   constructor(now: () => number) {
@@ -38,22 +40,26 @@ export class ChangeLog {
 
   add(change: SingleChange): void {
     if (change.at <= this.#now() - recentChangesRetentionMs) return;
-    const lastIndex = this.#indexes
-      .get(objectName(change))
-      ?.findLast((index) => this.#changes[index]?.what === change.what && this.#changes[index].by === change.by);
-    const last = lastIndex === undefined ? undefined : this.#changes[lastIndex];
+    const indexes = this.#indexes.get(objectName(change)) ?? [];
+    const lastIndex = indexes.findLast((index) => {
+      const earlier = this.#changes.get(index);
+      return earlier?.what === change.what && earlier.by === change.by;
+    });
+    const last = lastIndex === undefined ? undefined : this.#changes.get(lastIndex);
     if (lastIndex !== undefined && last !== undefined && shouldMerge(last, change)) {
-      this.#changes[lastIndex] = mergeChanges(last, change);
+      this.#changes.delete(lastIndex);
+      indexes.splice(indexes.lastIndexOf(lastIndex), 1);
+      this.#append(mergeChanges(last, change));
       return;
     }
     this.#append({ ...change, firstAt: change.at, times: 1 });
-    if (this.#changes.length > maxChanges + dropBatchSize) this.#trimTo(this.#sorted());
+    if (this.#changes.size > maxChanges + dropBatchSize) this.#trimTo(this.#sorted());
   }
 
   /** The newest first. */
   list({ since, namespace, about }: ChangesQuery): readonly RecentChange[] {
     const from = Math.max(since, this.#now() - recentChangesRetentionMs);
-    const changes = about === undefined ? this.#changes : this.#changesOf(about);
+    const changes = about === undefined ? [...this.#changes.values()] : this.#changesOf(about);
     return newestFirst(
       changes.filter((change) => change.at >= from && (namespace === null || change.namespace === namespace)),
     );
@@ -66,32 +72,33 @@ export class ChangeLog {
   /** Restores the changes that an earlier run of the bot saw, the newest first. */
   restore(changes: readonly RecentChange[], droppedUntil: number | null): void {
     this.#droppedUntil = droppedUntil;
-    this.#trimTo(newestFirst([...changes.toReversed(), ...this.#changes]));
+    this.#trimTo(newestFirst([...changes.toReversed(), ...this.#changes.values()]));
   }
 
   #sorted(): RecentChange[] {
     const from = this.#now() - recentChangesRetentionMs;
-    return newestFirst(this.#changes.filter(({ at }) => at > from));
+    return newestFirst([...this.#changes.values()].filter(({ at }) => at > from));
   }
 
   #trimTo(sorted: readonly RecentChange[]): void {
     const cut = sorted[maxChanges];
     if (cut !== undefined) this.#droppedUntil = Math.max(this.#droppedUntil ?? 0, cut.at);
-    this.#changes = [];
+    this.#changes.clear();
     this.#indexes.clear();
     for (const change of sorted.slice(0, maxChanges).reverse()) this.#append(change);
   }
 
   #append(change: RecentChange): void {
     const indexes = this.#indexes.get(objectName(change));
-    if (indexes === undefined) this.#indexes.set(objectName(change), [this.#changes.length]);
-    else indexes.push(this.#changes.length);
-    this.#changes.push(change);
+    if (indexes === undefined) this.#indexes.set(objectName(change), [this.#nextIndex]);
+    else indexes.push(this.#nextIndex);
+    this.#changes.set(this.#nextIndex, change);
+    this.#nextIndex += 1;
   }
 
   #changesOf(objects: NonNullable<ChangesQuery["about"]>): readonly RecentChange[] {
     const indexes = [...new Set(objects.map(objectName))].flatMap((name) => this.#indexes.get(name) ?? []);
-    return indexes.sort((a, b) => a - b).flatMap((index) => this.#changes[index] ?? []);
+    return indexes.sort((a, b) => a - b).flatMap((index) => this.#changes.get(index) ?? []);
   }
 }
 

@@ -45,14 +45,14 @@ export async function visibleChanges(
       return { resource: source.resource, changes };
     }),
   );
-  const changes: RecentChange[] = [];
+  const visible = new Set<RecentChange>();
   const hidden: string[] = [];
   for (const result of results) {
     if (isRefusal(result.changes)) return result.changes;
-    changes.push(...result.changes.some);
+    for (const change of result.changes.some) visible.add(change);
     if (!result.changes.isAll) hidden.push(result.resource);
   }
-  return { ...recent, changes: changes.sort((a, b) => b.at - a.at), hidden };
+  return { ...recent, changes: recent.changes.filter((change) => visible.has(change)), hidden };
 }
 
 interface Visible {
