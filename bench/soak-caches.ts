@@ -36,7 +36,7 @@ export const soakCaches: readonly SoakCache[] = [
   {
     name: "changes",
     file: "src/integrations/kubernetes/recent/change-log.ts",
-    check: "this.#changes.length > maxChanges",
+    check: "this.#changes.size > maxChanges",
     limit: 20,
   },
   {
