@@ -6,6 +6,7 @@ import { findSuspects } from "../../src/changes/history/suspects.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { HarmOnset } from "../../src/core/records/workload-history.ts";
 import { watchedWrites } from "../../src/dispatch/history/outside-writes.ts";
+import { readOutside } from "../../src/dispatch/history/read-outside.ts";
 import { RecentChanges } from "../../src/integrations/kubernetes/recent/recent.ts";
 
 const ms = (second: number): number => 1_800_000_000_000 + second * 1_000;
@@ -74,4 +75,25 @@ test("each end of a series of writes has its own time", () => {
 
 test("a write that leaves the object's times as they were counts from its report", () => {
   assertSuspects([[-5_000, 20]], []);
+});
+
+test("of two writes that a watch reports in one millisecond, the later one is the last of the history", async () => {
+  const recent = new RecentChanges(() => ms(20));
+  const sink = recent.workloadSink({ kind: "Deployment", resource: "deployments" });
+  sink.listing();
+  sink.put(version(1, "kubectl", -5_000));
+  sink.listed();
+  sink.put(version(2, "first", 10));
+  sink.put(version(3, "second", 11));
+
+  const deps = { clusters: { get: () => ({ changes: async (query) => recent.seen(query) }) } };
+  const object = { cluster: "production", kind: { kind: "Deployment" }, namespace: "shop", name: "web" };
+  const look = { object, request: { execution: null }, readAt: ms(20), windowMs: 600_000, isTroubled: false };
+  const found = await readOutside(deps, look, { readAt: ms(20), objects: [] });
+  const { writes } = addWrites({ id: "web", writes: [], harms: [], owed: [] }, found.writes);
+
+  assert.deepEqual(
+    writes.map(({ manager }) => manager),
+    ["first", "second"],
+  );
 });

@@ -12,6 +12,7 @@ import { numberAt, textAt } from "../../src/core/json/json.ts";
 import { until } from "../cluster/until.ts";
 import { approve, messageText, waitForCardText } from "../support/chat.ts";
 import { declareIncident, pressLabel } from "../support/incidents.ts";
+import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { ana, ben, startTestEnv } from "../support/test-env.ts";
 import { accountRights, toldIn, waitUntilTold, watchIn, watchingConfig } from "../support/watched-changes.ts";
@@ -19,6 +20,7 @@ import { whenChanged } from "../support/when-changed.ts";
 
 const stops = [];
 after(() => Promise.all(stops.map((stop) => stop())));
+const clock = new JumpClock();
 const missing = "registry.example/till:v2";
 const env = await startTestEnv({ after }, { config: watchingConfig, imageTrouble: { [missing]: "missing" } });
 const { objects } = env.cluster;
@@ -87,7 +89,7 @@ before(async () => {
     const rollout = objects.get({ kind: "Rollout", namespace: "releases", name: "ranking" });
     return (isReady.length === 3 && textAt(rollout, "status", "phase") === "Healthy") || undefined;
   });
-  await env.startBot({ pace: noRateLimit });
+  await env.startBot({ pace: noRateLimit, clock });
   for (const name of ["plain", "bad", "releases"]) await watchIn(env, "#shop", `${name} --topics releases`);
   for (const name of ["web", "marketing", "letters", "quiet"])
     await watchIn(env, "#payments", `${name} --topics releases`);
@@ -168,6 +170,18 @@ describe("releases", { concurrency: true }, () => {
       ["was replaced", "is healthy"],
     );
   });
+});
+
+test("workloads that were written in one millisecond are listed in the order of their writes", async () => {
+  await clock.slowDuring(async () => {
+    record("blog", 3, "pending-upgrade");
+    for (const name of three) setImage("web", name, `registry.example/${name}:v3`, "helm");
+    await env.idle();
+  });
+  record("blog", 3, "deployed");
+
+  const said = await told("#payments", /Release of blog is healthy.*revision 3/s);
+  assert.match(said, /api:v3.*web:v3.*worker:v3/s);
 });
 
 test("Guarantee (watches): A release does not name a request of a private incident, nor its requester", async () => {

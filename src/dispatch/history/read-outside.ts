@@ -56,7 +56,9 @@ export async function readOutside(
   const unwatched = read?.live.filter((one) => !changes.some((change) => isSameObject(change, nameOf(one)))) ?? [];
   const isRecent = ({ at, effect }: Write): boolean =>
     at >= (effect === "at-start" || effect === "none" ? startedAt - dayMs : since);
-  const reported = changes.map(async (change) => {
+  // The history keeps the writes of one millisecond in the order in which it gets them, so of those the older comes first.
+  const ordered = changes.toReversed().sort((a, b) => b.at - a.at);
+  const reported = ordered.map(async (change) => {
     const writes = watchedWrites({ changes: [change], details }, workload, objects).filter(isRecent);
     return writes.length > 0 && (await mayBeAutoscaled(query, change)) ? [] : writes;
   });

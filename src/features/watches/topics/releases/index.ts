@@ -49,7 +49,9 @@ async function check(changeCheck: ChangeCheck, apps: AppIndex, settled: WeakSet<
   const parts = ledger.all().flatMap((release) => release.parts);
   const known = { parts: parts.toSorted((a, b) => b.since - a.since), settled };
   const revisions = await findNewRevisions(changeCheck, changes, known);
-  for (const revision of revisions.toSorted((a, b) => a.part.since - b.part.since)) await ledger.addRevision(revision);
+  // They come newest first, and sorting alone would leave those of one millisecond that way.
+  const oldestFirst = revisions.toReversed().sort((a, b) => a.part.since - b.part.since);
+  for (const revision of oldestFirst) await ledger.addRevision(revision);
   await addHelmRecords(changeCheck, ledger, changes, settled);
   for (const { subject, syncId, startedAt, namespaces } of await apps.changed(changeCheck))
     for (const namespace of namespaces) {
