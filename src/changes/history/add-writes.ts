@@ -46,8 +46,14 @@ const joinReports = (known: Write, next: Write): Write => ({
   ...(next.addsReplicas && { addsReplicas: true }),
   ...(next.stamps && { stamps: [...new Set([...(known.stamps ?? []), ...next.stamps])] }),
   fields: [...new Set([...known.fields, ...next.fields])],
-  effect: known.effect === "none" || next.effect === "template" ? next.effect : known.effect,
+  effect: strongestEffect([known, next]),
 });
+
+/** One write may change several things, each with a report of its own. */
+export function strongestEffect(reports: readonly Write[]): Write["effect"] {
+  const harmful = ["template", "at-start", "at-once"] as const;
+  return harmful.find((effect) => reports.some((report) => report.effect === effect)) ?? "none";
+}
 
 /** The watches also report what the bot's requests wrote. */
 function withoutOwnWrites(writes: readonly Write[]): readonly Write[] {

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { addHealth, type SeenHealth } from "../../changes/history/add-health.ts";
-import { addWrites } from "../../changes/history/add-writes.ts";
+import { addWrites, strongestEffect } from "../../changes/history/add-writes.ts";
 import { isSameObject, toChangedObject } from "../../changes/history/fields.ts";
 import { matchReceipts } from "../../changes/history/receipts.ts";
 import { toWrite } from "../../changes/history/request-write.ts";
@@ -83,7 +83,8 @@ async function findRequestWrites(
       const report = write && reports.findLast((one) => mayReport(one, write));
       if (!write?.request || !report) return [];
       const { left: _left, request: { lastPodAt: _lastPodAt, ...summary } = write.request, ...rest } = write;
-      return [{ ...rest, effect: report.effect, request: { ...summary, wasWell: false } }];
+      const effect = strongestEffect(reports.filter(({ at }) => at === report.at));
+      return [{ ...rest, effect, request: { ...summary, wasWell: false } }];
     });
   });
   return (await Promise.all(found)).flat();
