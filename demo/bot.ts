@@ -38,6 +38,7 @@ export interface DemoBotOptions {
   readonly openBroker: NonNullable<BotOptions["openBroker"]>;
   readonly pace?: NonNullable<BotOptions["pace"]>;
   readonly verbs?: NonNullable<BotOptions["verbs"]>;
+  readonly clock?: NonNullable<BotOptions["clock"]>;
   readonly joins?: boolean;
   readonly minUptimeMs?: number;
   readonly log: Log;

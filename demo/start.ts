@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { resourceUrl } from "../src/core/config/agent-oauth.ts";
+import type { Clock } from "../src/core/ports/clock.ts";
 import type { Log } from "../src/core/ports/log.ts";
 import { minuteMs } from "../src/core/time/duration.ts";
 import { acceptOwnChange, configText } from "./accept.ts";
@@ -74,6 +75,8 @@ export interface DemoOptions {
   readonly isForPeople?: boolean;
   /** For tests, whose Slack waits for a busy machine. */
   readonly slackClock?: SlackClock;
+  /** For tests, whose bot waits for a busy machine too. */
+  readonly clock?: Clock;
   /** The configuration in `directory` has its entry already. */
   readonly plugin?: DemoPlugin | undefined;
   readonly log: Log;
@@ -189,7 +192,9 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     // A sample program that crashes does so in half the time that a pod takes to start.
     const uptime = sample && { minUptimeMs: options.isFast ? 2 * firstPodMs : 0.6 * rolloutPodMs };
     const limits = forPeople && { verbs: verbsWithinLimits(forPeople.objects) };
-    const botIn: DemoBotOptions = { slack, identity, named, openBroker, log: options.log, ...uptime, ...limits };
+    const { log, clock } = options;
+    const settings = { ...uptime, ...limits, ...(clock && { clock }) };
+    const botIn: DemoBotOptions = { slack, identity, named, openBroker, log, ...settings };
     const bot = await startConfigured(
       configured,
       options.isFast ? { ...botIn, pace: unlimitedPace, joins: false } : botIn,

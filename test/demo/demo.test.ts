@@ -10,12 +10,13 @@ import { parse } from "yaml";
 import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import type { PageState } from "../../demo/slack/page-protocol.ts";
+import { runningMs } from "../../demo/slack/running-time.ts";
 import { type Demo, type DemoOptions, startDemo } from "../../demo/start.ts";
 import { silent } from "../store/samples.ts";
 import { sendCommandUntilSettled } from "../support/chat.ts";
 import { statusOver } from "../support/https-status.ts";
 import { longPause } from "../support/pause.ts";
-import { slackClock } from "../support/slack-clock.ts";
+import { demoClocks } from "../support/slack-clock.ts";
 
 /** Hooks run in the order they were given: the demos end before their directory goes. */
 const running = new Map<string, Demo[]>();
@@ -33,7 +34,7 @@ function directoryFor(t: TestContext): string {
 const plain = { fresh: false, port: 0, kubeconfig: null, context: null, log: silent } as const;
 
 async function start(options: Partial<DemoOptions> & { readonly directory: string }): Promise<Demo> {
-  const demo = await startDemo({ ...plain, slackClock, ...options });
+  const demo = await startDemo({ ...plain, ...demoClocks(), ...options });
   running.get(options.directory)?.push(demo);
   return demo;
 }
@@ -51,11 +52,14 @@ async function stateOf(demo: Demo): Promise<PageState> {
   return (await (await fetch(`${demo.pageUrl}page/api/state?as=U0BEN0001`)).json()) as PageState;
 }
 
-/** Asks the page again until it says so; the deadline is the test runner's. */
+/** Asks the page again until it says so. */
 async function until(demo: Demo, isSo: (state: PageState) => boolean): Promise<PageState> {
+  const giveUpAt = runningMs() + 120_000;
   for (;;) {
     const state = await stateOf(demo);
     if (isSo(state)) return state;
+    if (runningMs() > giveUpAt)
+      assert.fail(`${isSo} never held. The page has:\n${state.messages.map(({ text }) => text).join("\n")}`);
     await longPause();
   }
 }
@@ -125,7 +129,7 @@ async function answersOutside(demo: Demo, directory: string): Promise<void> {
   await until(demo, (state) => state.messages.some((one) => one.text.includes("The newest runs in acme/shop")));
   await act(demo, "/ops workflow show 102 --share");
   await until(demo, (state) => JSON.stringify(state.messages).includes("expected 19.99, got 20.01"));
-  // The demo runs on real time, and a check waits only a few seconds for the caches.
+  // A check waits only a few seconds for the caches.
   await sendCommandUntilSettled(demo, "U0ANA0001", "checks health production:", /has not answered yet|no current view/);
   await act(demo, "/ops checks monthly production: --share");
   const { messages } = await until(demo, (state) => state.messages.some((one) => one.text.includes("Monthly check")));

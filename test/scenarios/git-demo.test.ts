@@ -12,7 +12,7 @@ import { type Demo, startDemo } from "../../demo/start.ts";
 import { freePort } from "../cluster/ports.ts";
 import { silent } from "../store/samples.ts";
 import { messageText, requestIn, saysOf, sendCommandUntilSettled } from "../support/chat.ts";
-import { slackClock } from "../support/slack-clock.ts";
+import { demoClocks } from "../support/slack-clock.ts";
 import { actionIdOf, ana, ben, finn } from "../support/test-env.ts";
 
 const ask = async (demo: Demo, typed: string) =>
@@ -44,7 +44,7 @@ test("the demo sets an image by a pull request, and rolls it back after a restar
   await signInAll(join(directory, "data"), addresses, silent);
   const start = async () => {
     const where = { directory, fresh: false, port: 0, kubeconfig: null, context: null };
-    const started = await startDemo({ ...where, isFast: true, slackClock, log: silent });
+    const started = await startDemo({ ...where, isFast: true, ...demoClocks(), log: silent });
     await started.slack.waitForConnections(1, 60_000);
     return started;
   };

@@ -11,7 +11,7 @@ import { readConfig } from "../../src/cli/settings.ts";
 import type { Log } from "../../src/core/ports/log.ts";
 import { freePort } from "../cluster/ports.ts";
 import { sendCommandUntilSettled } from "./chat.ts";
-import { slackClock } from "./slack-clock.ts";
+import { demoClocks } from "./slack-clock.ts";
 import { ben } from "./test-env.ts";
 
 export interface SignedInDemo {
@@ -48,7 +48,7 @@ export async function startSignedInDemo(
     context: null,
     isFast: true,
     isForPeople,
-    slackClock,
+    ...demoClocks(),
     log,
   });
   await demo.slack.waitForConnections(1, 60_000);
