@@ -10,6 +10,9 @@ import { testSavedBackups } from "./saved-backup.ts";
 
 testSavedBackups("SQLite", async (t) => installation(t));
 
+/** The oldest and the newest. For those between, the equal rows show enough. */
+const startedReleases = ["3b64685", "8f88b5e"];
+
 for (const release of releases)
   test(`${release.name}: a backup leaves its store as it is, and is the way back after an upgrade`, async (t) => {
     const here = installation(t);
@@ -29,6 +32,8 @@ for (const release of releases)
     assert.deepEqual(await stored(), before);
     assert.doesNotMatch(await here.ok("accept"), /not known/);
     assert.equal((await restoredOf(here))?.entries, entries);
+    if (!startedReleases.includes(release.name)) return;
+
     const verify = [await programOf(t, release), "audit", "verify", "--config", here.config];
     assert.match(execFileSync(process.execPath, verify, { encoding: "utf8" }), new RegExp(`${entries} \\w+ are `));
   });

@@ -26,7 +26,8 @@ for (const { name, usage } of usages.values()) {
       const said = await typed(usage, flag, nowhere);
       assert.doesNotMatch(said, unknown, `${flag.name} is not known any more`);
       // A flag that is only stepped over, since something else was wrong before it was read, would prove nothing.
-      if (flag.name !== "--config" && flag.value !== null)
+      // `ops` leaves the flags that it does not know to the bot.
+      if (flag.name !== "--config" && flag.value !== null && usage.words[0] !== "ops")
         assert.match(await typed(usage, { ...flag, name: "--no-such-flag" }, nowhere), unknown, flag.name);
     }
     assert.doesNotMatch(await typed(usage, null, nowhere), unknown);

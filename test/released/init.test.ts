@@ -12,6 +12,9 @@ import type { Schema } from "../../src/core/config/settings.ts";
 import { runCli } from "../cli/capture.ts";
 import { releases } from "./releases.ts";
 
+/** The context of the kubeconfig with which init was run. */
+const contexts: Readonly<Record<string, string>> = { a0ea4e8: "production", "8f88b5e": "admin" };
+
 for (const { name, directory, text } of releases.filter((one) => existsSync(join(one.directory, "init")))) {
   const file = (named: string): string => join(directory, "init", named);
 
@@ -60,7 +63,7 @@ for (const { name, directory, text } of releases.filter((one) => existsSync(join
       manualSteps: [],
     };
     const { context, bot } = clusterSetup(draft, "production") ?? assert.fail("it finds nothing");
-    assert.equal(context, "production");
+    assert.equal(context, contexts[name]);
     assert.deepEqual(bot, { kind: "ServiceAccount", namespace: "countersign", name: "countersign" });
   });
 }

@@ -31,11 +31,11 @@ after(async () => {
 const ending = { after: (end: () => Promise<void>) => void endings.push(end) };
 
 /** The operating system and Node give these their meaning. The program sets the last one for itself. */
-const notOurs = ["PATH", "HOSTNAME", "NODE_COMPILE_CACHE", "NODE_OPTIONS", "COUNTERSIGN_STARTED_BY_NODE"];
+const notOurs = ["PATH", "TMPDIR", "HOSTNAME", "NODE_COMPILE_CACHE", "NODE_OPTIONS", "COUNTERSIGN_STARTED_BY_NODE"];
 
-/** Read only by `init`, or by a cloud's sign-in, which may ask a metadata address. For these the source must name them. */
+/** Read only by `init`, by `ops kubectl edit`, or by a cloud's sign-in, which may ask a metadata address. For these the source must name them. */
 const readOnDemand =
-  /^(?:AWS_(?:CONTAINER|DEFAULT_REGION|EC2|ENDPOINT_URL|PROFILE|ROLE_SESSION|STS)|AZURE_|GOOGLE_EXTERNAL|KUBECONFIG$)/;
+  /^(?:AWS_(?:CONTAINER|DEFAULT_REGION|EC2|ENDPOINT_URL|PROFILE|ROLE_SESSION|STS)|AZURE_|GOOGLE_EXTERNAL|KUBECONFIG$|(?:KUBE_)?EDITOR$|VISUAL$)/;
 
 const isInSource = (variable: string): boolean =>
   readOnDemand.test(variable) && sources.some(({ text }) => new RegExp(`\\benv\\.${variable}\\b`).test(text));

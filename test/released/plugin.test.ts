@@ -14,5 +14,5 @@ for (const release of releases.filter(hasPlugin))
     const folder = unpackPlugin(release, temporaryDirectory(t));
     const env = { ...plainEnv(process.env), NODE_COMPILE_CACHE: resolve("node_modules/.cache/compile") };
     const { stdout } = await promisify(execFile)(process.execPath, ["src/cli.ts", "plugin", "test", folder], { env });
-    assert.match(stdout, /pass 2\n/);
+    assert.match(stdout, /pass [1-9]\d*\nℹ fail 0\n/);
   });

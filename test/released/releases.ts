@@ -1,9 +1,10 @@
 // Loads the recorded interface of each past release from its folder.
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Schema } from "../../src/core/config/settings.ts";
 import type { Param } from "../../src/core/verbs/params.ts";
+import { type Documented, onlyDocumented } from "./documented.ts";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
 
@@ -36,6 +37,7 @@ export interface ReleasedVerb {
 export interface Release {
   readonly name: string;
   readonly directory: string;
+  /** What later versions must keep. Since 0.4.0, that is only what its user docs show. */
   readonly names: Names;
   text(file: string): string;
   json<T>(file: string): T;
@@ -55,6 +57,11 @@ export function releaseIn(name: string): Release {
   const directory = join(here, name);
   const text = (file: string): string => readFileSync(join(directory, file), "utf8");
   const json = <T>(file: string): T => JSON.parse(text(file)) as T;
+  const readNames = (): Names => {
+    const all = json<Names>("names.json");
+    const hasList = existsSync(join(directory, "documented.json"));
+    return hasList ? onlyDocumented(all, json<Documented>("documented.json")) : all;
+  };
   let names: Names | undefined;
   return {
     name,
@@ -63,7 +70,7 @@ export function releaseIn(name: string): Release {
     json,
     // Read at its first use: `write.ts` imports this file before it has written them.
     get names(): Names {
-      names ??= json<Names>("names.json");
+      names ??= readNames();
       return names;
     },
   };

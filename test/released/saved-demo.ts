@@ -19,7 +19,7 @@ import { silent } from "../store/samples.ts";
 import { fakeHelmScript } from "../support/helm-release.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { scriptedProvider } from "../support/scripted-provider.ts";
+import { type ScriptedProvider, scriptedProvider } from "../support/scripted-provider.ts";
 import { slackClock } from "../support/slack-clock.ts";
 import { identitySecrets, startBotEnv, type Teardown, type TestEnv } from "../support/test-env.ts";
 import type { Release } from "./releases.ts";
@@ -32,6 +32,8 @@ const clusterEveryMs = 10;
 /** Living through each CronJob and crash loop of a week would take the cluster minutes. */
 const longestStepMs = 60_000;
 
+type Providers = Readonly<Record<"slack" | "company", ScriptedProvider>>;
+
 export interface SavedDemo extends TestEnv {
   /** Of the bot, the cluster and Slack alike. */
   readonly clock: JumpClock;
@@ -40,6 +42,8 @@ export interface SavedDemo extends TestEnv {
   /** What today's program is started with. */
   readonly options: Pick<BotOptions, "clock" | "over" | "openProviders" | "openBroker" | "pace" | "secrets">;
   open(): Promise<void>;
+  /** The sign-ins of the bot that was opened last. */
+  providers(): Providers;
   /** Of the bot that was opened last. */
   port(): number | null;
 }
@@ -79,7 +83,7 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
   t.after(async () => {
     for (const end of ends) await end();
     restorePath();
-    servers.stop();
+    await servers.stop();
     if (options.orders === undefined) await database.stop();
     await git.stop();
     await systems.stop();
@@ -102,10 +106,14 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
       access: { kind: "kubeconfig", file: kubeconfig, context: "production" },
     })),
   });
-  const openProviders: BotOptions["openProviders"] = async ({ config: { provider } }) => ({
-    slack: scriptedProvider("https://slack.com", "Slack"),
-    company: scriptedProvider(provider.issuer, provider.title),
-  });
+  let providers: Providers | undefined;
+  const openProviders: BotOptions["openProviders"] = async ({ config: { provider } }) => {
+    providers = {
+      slack: scriptedProvider("https://slack.com", "Slack"),
+      company: scriptedProvider(provider.issuer, provider.title),
+    };
+    return providers;
+  };
   // The Slack app is the one that was made with the release's manifest.
   place.slack.setApp(appOf(release.json("manifest.json")));
   const { botToken, appToken, apiUrl } = place.slack;
@@ -117,7 +125,17 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
   const open = async (): Promise<void> => {
     bot = await place.startBot(started);
   };
-  return { ...place, cluster, clock, git, servers, options: started, open, port: () => bot?.port ?? null };
+  return {
+    ...place,
+    cluster,
+    clock,
+    git,
+    servers,
+    options: started,
+    open,
+    providers: () => providers ?? assert.fail("the bot has no sign-in"),
+    port: () => bot?.port ?? null,
+  };
 }
 
 /** The demo writes its cluster last, and tar keeps that time to the second. */

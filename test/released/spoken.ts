@@ -58,6 +58,7 @@ const idsIn: Readonly<Record<string, Ids>> = {
   "868c6e6": { request: "r-gkjtgc7", grant: "r-4k7m2qx", freeze: "fz-w2mr" },
   // It has no freeze.
   "3770f88": { request: "r-ekf2vaf", grant: "r-kvdtexd", freeze: "fz-4k7m" },
+  "8f88b5e": { request: "r-6zg7948", grant: "r-2e965yd", freeze: "fz-fea6" },
 };
 
 const ofGrants: ReadonlySet<string> = new Set(["extend", "revoke", "done", "shorten", "fetch"]);

@@ -1,6 +1,10 @@
 // Lists the tests of each past release's data directory, in the order in which they run.
 import type { Story } from "./story.ts";
 import { story3b64685 } from "./story-3b64685.ts";
+import { endsInTurn, resumesWork } from "./story-8f88b5e-ends.ts";
+import { showsSignedWork } from "./story-8f88b5e-shows.ts";
+import { finishesInSlack } from "./story-8f88b5e-waiting.ts";
+import { usesWebPage } from "./story-8f88b5e-web.ts";
 import { endsEdits, returnsFirstEdit } from "./story-868c6e6-ends.ts";
 import { showsEdits } from "./story-868c6e6-shows.ts";
 import { finishesEdits } from "./story-868c6e6-waiting.ts";
@@ -23,4 +27,5 @@ export const stories: Readonly<Record<string, readonly Story[]>> = {
   a0ea4e8: [showsRows, showsWatches, resumes, finishesRequests, keepsWatching, endsOnTime, endsWhole],
   "868c6e6": [showsEdits, returnsFirstEdit, finishesEdits, endsEdits, endsWhole],
   "3770f88": [showsPatches, returnsScale, finishesPatches, endsWrites, endsWhole],
+  "8f88b5e": [showsSignedWork, resumesWork, usesWebPage, finishesInSlack, endsInTurn, endsWhole],
 };

@@ -6,7 +6,7 @@ import { type Json, numberAt, textAt } from "../../src/core/json/json.ts";
 import { approve, sendCommand, sendCommandUntilSettled, waitForCardText } from "../support/chat.ts";
 import { untilTimersFired } from "../support/jump-clock.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
-import { ana, chloe } from "../support/test-env.ts";
+import { ana, ben, chloe } from "../support/test-env.ts";
 import { cardSaying } from "../support/undo-if-worse.ts";
 import type { SavedDemo } from "./saved-demo.ts";
 import type { Story } from "./story.ts";
@@ -57,11 +57,11 @@ export function savedCard(demo: SavedDemo, id: string): Message {
   return card;
 }
 
-/** Adds a vote to Ben's, on the card that the release posted. */
+/** Adds a vote to the earlier one, on the card that the release posted. */
 export async function finish(
   demo: SavedDemo,
   id: string,
-  { voter = chloe, end = /is done and verified/, skipsWaits = false } = {},
+  { voter = chloe, earlier = ben, end = /is done and verified/, skipsWaits = false } = {},
 ) {
   const card = savedCard(demo, id);
   // A clock that catches up after a stall would let the open form expire.
@@ -71,7 +71,7 @@ export async function finish(
   const ending = waitForCardText(demo, card, hasEnded);
   const says = await (skipsWaits ? skippingWaits(demo, ending) : ending);
   assert.match(says, end);
-  assert.match(says, new RegExp(`U0BEN0001.*${voter}`, "s"));
+  assert.match(says, new RegExp(`${earlier}.*${voter}`, "s"));
   assert.equal(savedCard(demo, id).ts, card.ts);
 }
 

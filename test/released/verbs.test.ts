@@ -125,6 +125,8 @@ const values: Readonly<Record<string, string>> = {
   "followup done id": "inc-12.3",
   "followup postpone id": "inc-12.3",
   "followup ticket id": "inc-12.3",
+  "incident brief about": "tried",
+  "recording shell": "sh-4k7m2qx",
   "audit until": "1h",
   "helm diff from": "2",
   "watch until": "healthy",

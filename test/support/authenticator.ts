@@ -1,6 +1,13 @@
 // A passkey in software, which answers WebAuthn's calls as a browser would. The browser tier uses Chromium's.
 
-import { createHash, generateKeyPairSync, randomBytes, sign } from "node:crypto";
+import {
+  createHash,
+  createPrivateKey,
+  generateKeyPairSync,
+  type JsonWebKeyInput,
+  randomBytes,
+  sign,
+} from "node:crypto";
 import type { Credential } from "../../src/core/ports/webauthn.ts";
 import type { Assertion } from "../../src/core/records/passkey.ts";
 
@@ -18,9 +25,16 @@ interface Ceremony {
 
 export type Authenticator = ReturnType<typeof makeAuthenticator>;
 
-export function makeAuthenticator(home: string) {
-  const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const { x = "", y = "" } = publicKey.export({ format: "jwk" });
+export interface SavedKey {
+  readonly id: string;
+  readonly jwk: JsonWebKeyInput["key"];
+}
+
+export function makeAuthenticator(home: string, saved?: SavedKey) {
+  const privateKey = saved
+    ? createPrivateKey({ key: saved.jwk, format: "jwk" })
+    : generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
+  const { x = "", y = "" } = privateKey.export({ format: "jwk" });
   // CBOR of a COSE key: type EC2, algorithm ES256, curve P-256, x and y.
   const cose = Buffer.concat([
     hex("a5010203262001215820"),
@@ -28,7 +42,7 @@ export function makeAuthenticator(home: string) {
     hex("225820"),
     Buffer.from(y, "base64url"),
   ]);
-  const rawId = randomBytes(16);
+  const rawId = saved ? Buffer.from(saved.id, "base64url") : randomBytes(16);
   const id = rawId.toString("base64url");
   const credential: Credential = { id, publicKey: cose.toString("base64url"), origin: home };
 
