@@ -2,6 +2,8 @@
 
 import { verbs } from "../src/commands/index.ts";
 import { isJsonObject, type Json } from "../src/core/json/json.ts";
+import { findDatabase } from "../src/core/ports/databases.ts";
+import type { Ports } from "../src/core/ports/index.ts";
 import type { Draft } from "../src/core/records/plan.ts";
 import { findPodCommand } from "../src/core/records/pod-command.ts";
 import { isRefusal, type Refusal, refuse } from "../src/core/refusal.ts";
@@ -9,6 +11,7 @@ import type { AnyAction } from "../src/core/verbs/action.ts";
 import type { Verbs } from "../src/dispatch/resolve/parsed.ts";
 import type { ObjectAccess } from "./cluster/objects.ts";
 import { playCommand } from "./cluster/pods/commands.ts";
+import { isDemoDatabase } from "./database/section.ts";
 
 /** How each such refusal begins. */
 export const demoCannot = "The demo can't";
@@ -24,7 +27,7 @@ function withLimits(verb: AnyAction, objects: ObjectAccess): AnyAction {
 
   return {
     ...verb,
-    observe: async (ports, args, context) => checkSavedRows(verb, args as Json) ?? observe(ports, args, context),
+    observe: async (ports, args, context) => checkSavedRows(verb, args as Json, ports) ?? observe(ports, args, context),
     decide(facts, args, context) {
       const draft = decide(facts, args, context);
       return isRefusal(draft) ? draft : (checkPodCommand(draft, objects) ?? draft);
@@ -32,8 +35,10 @@ function withLimits(verb: AnyAction, objects: ObjectAccess): AnyAction {
   };
 }
 
-function checkSavedRows({ name }: AnyAction, args: Json): Refusal | null {
+function checkSavedRows({ name }: AnyAction, args: Json, { systems }: Partial<Ports>): Refusal | null {
   if (name !== "sql" || !isJsonObject(args) || (args.undo ?? args.savedRows) === undefined) return null;
+  const database = systems && findDatabase(systems, String(args.database));
+  if (database === undefined || isRefusal(database) || !isDemoDatabase(database.entry)) return null;
   return refuse(
     "sql-refused",
     `${demoCannot} undo SQL or show saved rows: saving them takes a second session, and its database has only one.`,

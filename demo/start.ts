@@ -22,7 +22,7 @@ import { seedStorefront } from "./cluster/seed/storefront.ts";
 import { clusterTls } from "./cluster-tls.ts";
 import { type DemoCluster, ensureConfig } from "./config.ts";
 import { isLibraryInstalled } from "./database/library.ts";
-import { portVariable } from "./database/section.ts";
+import { isDemoDatabase } from "./database/section.ts";
 import { startDemoDatabase } from "./database/server.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { seedEarlierIncident } from "./earlier-incident/seed.ts";
@@ -153,7 +153,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       closing.push((await startControllers(asAdmin, 1_500, failed, git?.hosted)).stop);
       for (const object of onApps) sample.objects.put(object);
     }
-    const hasDatabase = configured.config.databases.some(({ url }) => url.includes(portVariable));
+    const hasDatabase = configured.config.databases.some(isDemoDatabase);
     const database = hasDatabase ? await startDemoDatabase(directory, options.log) : null;
     if (database !== null) closing.push(database.stop);
     const { agents, identity: signsIn } = configured.config;

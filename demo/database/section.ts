@@ -2,6 +2,9 @@
 
 export const portVariable = "ORDERS_PORT";
 
+/** Any other entry is a server of the user. */
+export const isDemoDatabase = ({ url }: { readonly url: string }): boolean => url.includes(portVariable);
+
 export const logins = { monitor: "countersign_monitor", read: "countersign_read", write: "countersign_write" } as const;
 
 export const databaseRules = (who: string): string => `    - name: look-at-databases

@@ -13,7 +13,7 @@ for (const [name, parts] of Object.entries(stories))
   describeStory(
     `${name}, kept in a file`,
     async (t) => {
-      const demo = await openSavedDemo(t, releaseIn(name));
+      const demo = await openSavedDemo(t, releaseIn(name), { hasDemoLimits: true });
       await demo.open();
       return demo;
     },

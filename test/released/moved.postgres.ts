@@ -19,7 +19,7 @@ for (const [name, parts] of Object.entries(stories))
     async (t) => {
       const databaseUrl = await freshDatabase(t);
       const ledger = name === "3770f88" ? { ledgerPort: await startLedger(t) } : {};
-      const demo = await openSavedDemo(t, releaseIn(name), { databaseUrl, ...ledger });
+      const demo = await openSavedDemo(t, releaseIn(name), { databaseUrl, hasDemoLimits: true, ...ledger });
       const moved = await runCli(["move", "--config", demo.configFile], { DATABASE_URL: databaseUrl });
       assert.equal(moved.code, 0, moved.err + moved.out);
       await demo.open();

@@ -9,6 +9,7 @@ import { readSavedCluster } from "../../demo/cluster/persistence.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens } from "../../demo/cluster/seed/demo.ts";
 import { portVariable } from "../../demo/database/section.ts";
 import { type DemoDatabase, startDemoDatabase } from "../../demo/database/server.ts";
+import { verbsWithinLimits } from "../../demo/limits.ts";
 import { scenarioOf } from "../../demo/outage.ts";
 import { dataProgram } from "../../demo/quality/programs.ts";
 import type { AppChange } from "../../demo/slack/local-slack.ts";
@@ -56,6 +57,8 @@ export interface SavedDemoOptions {
   readonly orders?: DemoDatabase;
   /** Of a PostgreSQL with the database `ledger`. Default: the demo's server, which refuses its logins. */
   readonly ledgerPort?: number;
+  /** The bot refuses what the demo can't do, as in `countersign demo`. */
+  readonly hasDemoLimits?: true;
 }
 
 /** Everything of the release's data directory in one of its own; the bot is not started yet. */
@@ -123,7 +126,8 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
   const started = { clock, over, openProviders, openBroker, pace: noRateLimit, secrets };
   let bot: Bot | null = null;
   const open = async (): Promise<void> => {
-    bot = await place.startBot(started);
+    const limits = options.hasDemoLimits && { verbs: verbsWithinLimits(cluster.objects) };
+    bot = await place.startBot({ ...started, ...limits });
   };
   return {
     ...place,
