@@ -57,8 +57,11 @@ export function withoutPastWork(tx: Tx, nowMs: number): Tx {
   };
 }
 
+/** The configuration would not have let the incident go as it did. */
+export class DoesNotFit extends Error {}
+
 export function mustAccept<T>(result: T | Refusal): T {
-  if (isRefusal(result)) throw new Error(`The demo's earlier incident does not fit: ${result.message}`);
+  if (isRefusal(result)) throw new DoesNotFit(result.message);
   return result;
 }
 

@@ -16,7 +16,7 @@ import { minuteMs } from "../../src/core/time/duration.ts";
 import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
 import { noteRequestInIncident } from "../../src/features/incidents/record/requests.ts";
 import type { PastChange } from "./changes.ts";
-import { ben, chloe, finn, mustAccept, type Past } from "./past.ts";
+import { ben, chloe, DoesNotFit, finn, mustAccept, type Past } from "./past.ts";
 
 const [requester, voters] = [chloe, [ben, finn]];
 const stepMs = 10_000;
@@ -66,8 +66,7 @@ interface Decided {
 }
 
 function open({ clock, identities }: Past, incident: Incident, { change, question, decision }: Decided): Applied {
-  if (decision.kind !== "approvals")
-    throw new Error("The demo's earlier incident does not fit this policy. Start with --fresh.");
+  if (decision.kind !== "approvals") throw new DoesNotFit("The policy asks for no approvals of its changes.");
 
   const { invocation, draft, reason } = change;
   const digestKey = randomBytes(32).toString("base64url");

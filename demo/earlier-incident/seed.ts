@@ -17,7 +17,7 @@ import type { ObjectAccess } from "../cluster/objects.ts";
 import type { Channel } from "../slack/records.ts";
 import { BOT_USER, channel } from "../slack/seed.ts";
 import { checkoutRef } from "./changes.ts";
-import { pastClock, recordingDeps, withoutPastWork } from "./past.ts";
+import { DoesNotFit, pastClock, recordingDeps, withoutPastWork } from "./past.ts";
 import { earlierChannelId, recordStory } from "./story.ts";
 
 /** Before the oldest revision that the sample cluster still has. */
@@ -26,6 +26,7 @@ const ageMs = 23 * dayMs + 5 * hourMs;
 /**
  * Call it before the bot starts. Returns the incident's archived channel, for the local Slack.
  * A store whose audit log has begun stays as it is, since entries can only be appended.
+ * With a policy under which the incident could not have happened, the demo has none.
  */
 export async function seedEarlierIncident(
   config: Config,
@@ -57,6 +58,10 @@ export async function seedEarlierIncident(
     const created = Math.floor(declaredAt / 1_000);
     const members = [...people, BOT_USER];
     return [channel({ id: earlierChannelId, name: room.name, members, creator: BOT_USER, created, archived: true })];
+  } catch (error) {
+    if (!(error instanceof DoesNotFit)) throw error;
+    log.info("the demo starts without its earlier incident", { says: error.message });
+    return [];
   } finally {
     await context.closing.close();
   }

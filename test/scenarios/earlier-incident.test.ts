@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { test } from "node:test";
+import { dirname, join } from "node:path";
+import { type TestContext, test } from "node:test";
 import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { seedDemo } from "../../demo/cluster/seed/demo.ts";
 import { demoConfig } from "../../demo/config.ts";
@@ -15,8 +15,9 @@ import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
 import { runCli } from "../cli/capture.ts";
 import { silent } from "../store/samples.ts";
+import { withStore } from "../support/test-env.ts";
 
-test("the earlier incident is stored once, with what was tried, under a signed audit log", async (t) => {
+async function newDemo(t: TestContext, edit = (text: string): string => text) {
   const directory = mkdtempSync(join(tmpdir(), "countersign-earlier-"));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   const sample = await startSampleCluster({
@@ -27,8 +28,29 @@ test("the earlier incident is stored once, with what was tried, under a signed a
   t.after(() => sample.stop());
   const file = join(directory, "countersign.yaml");
   const cluster = { name: "production", environment: "production", kubeconfig: "kubeconfig", context: null };
-  writeFileSync(file, demoConfig(directory, [cluster], { botPort: 8080, idpPort: 8090 }));
-  const config = readConfig(file);
+  writeFileSync(file, edit(demoConfig(directory, [cluster], { botPort: 8080, idpPort: 8090 })));
+  return { sample, file, config: readConfig(file) };
+}
+
+const instead = "when: { verbs: rollback, assurance: directory }, replaces: two-people";
+const ownPolicies = {
+  "needs no approval": `${instead}, allow: true`,
+  "denies its changes": "when: { verbs: rollback }, deny: No.",
+  "asks other people": `${instead}, approvals: { count: 1, from: security }`,
+};
+
+for (const [what, rule] of Object.entries(ownPolicies))
+  test(`with a policy that ${what}, the demo goes on without the incident`, async (t) => {
+    const own = `    - { name: own, ${rule} }\n`;
+    const { sample, config } = await newDemo(t, (text) => text.replace("  rules:\n", `  rules:\n${own}`));
+    assert.deepEqual(await seedEarlierIncident(config, sample.objects, silent), []);
+
+    const left = await withStore(dirname(config.dataDirectory), (store) => store.incidents.list({ limit: 10 }));
+    assert.deepEqual(left, []);
+  });
+
+test("the earlier incident is stored once, with what was tried, under a signed audit log", async (t) => {
+  const { sample, file, config } = await newDemo(t);
 
   const [channel] = await seedEarlierIncident(config, sample.objects, silent);
   assert.deepEqual([channel?.name, channel?.archived], ["inc-1-checkout", true]);
