@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import { tokenize } from "../../src/language/parse/tokens.ts";
+import { flagsOf } from "../../src/language/parse/tools/account.ts";
 import { findHelpCommand } from "../../src/language/parse/tools/help.ts";
-import { translate } from "../../src/language/parse/tools/translate.ts";
+import { findAction, translate } from "../../src/language/parse/tools/translate.ts";
 
 const lines = {
   "kubectl -n a --context eu rollout undo deploy b --to-revision=3": "rollback deploy/b -n a --cluster eu --to 3",
@@ -37,6 +38,8 @@ const lines = {
   "helm install b ./chart --wait": "help helm install",
   "helm install repo/chart --generate-name": "help helm install",
   "helm un b --no-hooks --cascade background": "helm uninstall b --no-hooks",
+  "helm uninstall b --cluster staging": "helm uninstall b --cluster staging",
+  "helm install b repo/chart --server-side -n a": "helm install b repo/chart -n a --left-out=--server-side --dry-run",
   "helm uninstall a b": "help helm uninstall",
   "kubectl drain b --grace-period 60 --timeout=5m --force=true": "drain b --grace-period 60 --force",
   "kubectl drain b --pod-selector a=b": "drain b --left-out=--pod-selector --dry-run",
@@ -65,6 +68,25 @@ const lines = {
 for (const [line, command] of Object.entries(lines))
   test(`${line} is ${command ?? "not translated"}`, () =>
     assert.equal(translate(tokenize(line), verbs)?.command, command));
+
+test("in each helm line, a flag's value may be a word of its own, wherever the flag stands", () => {
+  const helmVerbs = [...verbs.values()].filter(({ name }) => name.startsWith("helm "));
+  const pasted = ["get values b", "get manifest b", "hist b", "un b", "diff rollback b 1", "upgrade -i b repo/chart"];
+  const lines = [...helmVerbs.flatMap(({ examples }) => examples), ...pasted.map((line) => `helm ${line}`)];
+  const ofBot = helmVerbs.flatMap((verb) => [...flagsOf(verb)].filter(([, kind]) => kind === "value"));
+  const names = new Set([...ofBot.map(([name]) => name), "kube-apiserver", "burst-limit", "description", "labels"]);
+
+  for (const [tool, ...words] of lines.map((line) => line.split(" because ")[0].split(" "))) {
+    const verb = findAction(translate([tool, ...words], verbs)?.command ?? `helm ${words[0]}`, verbs);
+    const isTaken = (name) => flagsOf(verb).get(name) === "value" || !ofBot.some(([other]) => other === name);
+    for (const name of [...names].filter(isTaken))
+      for (const at of ["cluster", "reason"].includes(name) ? [0, 1, words.length] : [words.length]) {
+        const withFlag = (...flag) => [tool, ...words.toSpliced(at, 0, ...flag)];
+        const apart = withFlag(`--${name}`, "x");
+        assert.deepEqual(translate(apart, verbs), translate(withFlag(`--${name}=x`), verbs), apart.join(" "));
+      }
+  }
+});
 
 test("Guarantee (phrases): a change from a line with a flag that the bot lacks is only a dry run, and says which flag", () => {
   for (const [line, flag] of [

@@ -54,7 +54,10 @@ const keepsChart = "The release keeps its own chart and its other values.";
 export const helm: Tool = {
   names: ["helm"],
   valueFlags: `n namespace kube-context kubeconfig o output max m revision set set-string set-file set-json version f values
-    timeout filter history-max l selector description repo post-renderer`,
+    timeout filter history-max l selector description repo post-renderer post-renderer-args set-literal labels
+    name-template server-side cascade offset template time-format color colour burst-limit qps username password
+    ca-file cert-file key-file keyring content-cache registry-config repository-cache repository-config
+    kube-apiserver kube-as-user kube-as-group kube-ca-file kube-tls-server-name kube-token`,
   flags: {
     ...implied("reuse-values"),
     ...waiting("wait"),
@@ -113,7 +116,7 @@ export const helm: Tool = {
       doubtfulWords: [1],
       flags: upgradeFlags,
     })),
-    { typed: "install", command: install, flags: installFlags },
+    { typed: "install", command: install, switches: "server-side", flags: installFlags },
     {
       typed: "install",
       command: ({ words }) => (words.length === 1 && !isLocal(words[0] ?? "") ? "help helm install" : null),
@@ -127,7 +130,6 @@ export const helm: Tool = {
     {
       typed: "uninstall|delete|del|un",
       command: "helm uninstall {1}",
-      valueFlags: "cascade",
       flags: {
         ...implied("purge"),
         ...harmless("ignore-not-found"),

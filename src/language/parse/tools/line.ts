@@ -109,11 +109,14 @@ export function quoted(word: string): string {
   return word.includes('"') ? `'${word}'` : `"${word}"`;
 }
 
+/** With those that every command of the bot takes. Otherwise their value would be a spare word, and the line would not fit. */
+const valueFlagsOf = (names: string): Set<string> => new Set(["cluster", "namespace", "reason", ...names.split(/\s+/)]);
+
 /** Returns null unless the line begins with the translation's words. */
 export function readLine(all: readonly string[], tool: Tool, translation: Translation): Line | null {
   const start = translation.typed.split(" ").map((choices) => choices.split("|"));
   if (!all.some((word) => start[0]?.includes(word.toLowerCase()))) return null;
-  const takesValue = new Set(`${tool.valueFlags} ${translation.valueFlags ?? ""}`.split(/\s+/));
+  const takesValue = valueFlagsOf(`${tool.valueFlags} ${translation.valueFlags ?? ""}`);
   for (const name of translation.switches?.split(" ") ?? []) takesValue.delete(name);
   const end = all.findIndex((word) => /^(?:--|\|\|?|&&?|;|<|[\d&]?>.*)$/.test(word));
   const { words, flags } = splitFlags(end === -1 ? all : all.slice(0, end), takesValue);
@@ -127,7 +130,7 @@ export function readLine(all: readonly string[], tool: Tool, translation: Transl
 }
 
 export const firstWord = (all: readonly string[], { valueFlags }: Tool): string =>
-  splitFlags(all, new Set(valueFlags.split(/\s+/))).words[0]?.toLowerCase() ?? "";
+  splitFlags(all, valueFlagsOf(valueFlags)).words[0]?.toLowerCase() ?? "";
 
 function splitFlags(all: readonly string[], takesValue: ReadonlySet<string>): Pick<Line, "words" | "flags"> {
   const left = [...all];
