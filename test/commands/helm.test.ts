@@ -64,12 +64,14 @@ const modes = ["old", "broken", "new"];
 const inMode = (mode: string) => workload("tried", 1, { mode });
 
 const directory = mkdtempSync(join(tmpdir(), "helm-"));
+/** Planning a rollback only asks the program for its version. */
+const installHelm = (version: string): void =>
+  writeFileSync(join(directory, "helm"), `#!/bin/sh\n[ "$1" = version ] && echo ${version}\n`, { mode: 0o700 });
 let bench: VerbHarness;
 let api: Api;
 let denial: string | null = null;
 before(async () => {
-  // Planning a rollback only looks whether the program exists.
-  writeFileSync(join(directory, "helm"), "");
+  installHelm("v4.3.1+g1a2b3c4");
   const releases = [
     ...helmSample(),
     stored("crowded", 1, "deployed", { values: { ports: Array(100_000).fill(0) } }),
@@ -92,6 +94,7 @@ before(async () => {
       stored(name, 2, "deployed", { objects: [workload(name, 6)] }),
       workload(name, 6),
     ]),
+    stored("newer", 1, "deployed", { isServerSide: true }),
     ...["superseded", "failed", "deployed"].map((status, index) =>
       stored("tried", index + 1, status, { objects: [inMode(modes[index] ?? "")] }),
     ),
@@ -195,9 +198,26 @@ test("a pending release and one that Flux owns are refused with the next step", 
 
 test("without the program, reads work and changes say what is missing", async (t) => {
   rmSync(join(directory, "helm"));
-  t.after(() => writeFileSync(join(directory, "helm"), ""));
+  t.after(() => installHelm("v4.3.1"));
   assert.match(await refusalOf("helm rollback blog -n web"), /helm program is not on its PATH/);
   assert.match(await bench.read("helm values blog -n web"), /tag: v2/);
+});
+
+test("with Helm 3, a revision that was applied server-side is refused in the plan, with the cause", async (t) => {
+  t.after(() => installHelm("v4.3.1"));
+  const upgrade = "helm upgrade newer -n web --set a=b";
+  assert.match(await refusalOf(upgrade), /Helm can't render newer/);
+
+  installHelm("v3.19.0+g3d8990f");
+  for (const command of ["helm rollback shared -n web", upgrade])
+    assert.match(
+      await refusalOf(command),
+      /Revision 1 .* server-side, which needs Helm 4\. The bot has Helm v3\.19\.0\./,
+    );
+  await planned("scaled");
+
+  installHelm("");
+  assert.match(await refusalOf("helm rollback shared -n web"), /does not say its version/);
 });
 
 test("Guarantee (delivery): The policy checks each object, hook and risk of a Helm change, and rules on the equivalent commands apply too", async () => {

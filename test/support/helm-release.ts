@@ -12,7 +12,8 @@ import { writeTemporaryFile } from "./temporary-file.ts";
 import type { Teardown, TestEnv } from "./test-env.ts";
 
 /** The bot gives `helm` none of its environment. Without the cache, each start takes three times as long. */
-const startFakeHelm = `NODE_COMPILE_CACHE='${compileCache.NODE_COMPILE_CACHE}' exec '${process.execPath}' '${join(import.meta.dirname, "fake-helm.ts")}' "$@"`;
+const startFakeHelm = `[ "$1" = version ] && exec echo v4.3.1
+NODE_COMPILE_CACHE='${compileCache.NODE_COMPILE_CACHE}' exec '${process.execPath}' '${join(import.meta.dirname, "fake-helm.ts")}' "$@"`;
 
 export const fakeHelmScript = `#!/bin/sh\n${startFakeHelm}\n`;
 

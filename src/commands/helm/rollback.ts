@@ -49,6 +49,8 @@ export const helmRollback = defineChange({
         `${found.title} is back at revision ${to.revision} already, as revision ${found.newest.revision}.`,
         `Its revisions: \`/ops helm history ${found.words}\``,
       );
+    const tooOld = await found.helm.checkCanApply(to, next);
+    if (tooOld !== null) return tooOld;
     const title =
       found.newest.status === "uninstalled"
         ? `Bring back revision ${to.revision} of the uninstalled ${found.title}`

@@ -123,6 +123,8 @@ export interface Helm {
   show(object: KubeObject): KubeObject;
   showValues(values: JsonObject): Promise<JsonObject>;
   checkProgram(): Refusal | null;
+  /** Asks the program whether it can apply a revision as that was applied before. */
+  checkCanApply(revision: RevisionHead, content: Pick<ReleaseContent, "isServerSide">): Promise<Refusal | null>;
   /**
    * The release after this upgrade. Writes nothing. Refuses if the running version of the chart does not give the stored
    * manifest with unchanged values, or if two renders differ.

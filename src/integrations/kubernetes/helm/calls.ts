@@ -39,7 +39,7 @@ export function noHelmRefusal(): Refusal {
 export async function runReadOnly(
   { searchPath }: HelmParts,
   reads: Reads,
-  call: HelmCall,
+  call: Omit<HelmCall, "withinMs">,
 ): Promise<HelmResult | Refusal> {
   const program = findHelm(searchPath);
   if (program === null) return noHelmRefusal();

@@ -77,7 +77,7 @@ export async function releaseContent(release: JsonObject, context: UnpackContext
     fingerprint,
     upgradeFingerprint: ofUpgrade,
     version: textAt(release, "chart", "metadata", "version").slice(0, 130),
-    isServerSide: release.apply_method === "ssa",
+    isServerSide: isServerSide(release),
     hasCrds: listAt(release, "chart", "files").some((file) => textAt(file, "name").startsWith("crds/")),
   };
 }
@@ -101,3 +101,5 @@ export async function parseObjects(
     "Check it in a terminal with helm get manifest and helm get hooks.",
   );
 }
+
+export const isServerSide = (release: JsonObject): boolean => release.apply_method === "ssa";

@@ -32,13 +32,14 @@ import {
   runWithinMs,
 } from "./calls.ts";
 import { pinnedChart, resolveCharts, type Sources, storedChart } from "./chart-source.ts";
-import { releaseContent, revisionSummary } from "./content.ts";
+import { isServerSide, releaseContent, revisionSummary } from "./content.ts";
 import { installCall, openChart } from "./install.ts";
 import { integerArgs } from "./integers.ts";
 import { findHelm, type HelmCall, runProgram } from "./program.ts";
 import { withProxy } from "./proxy.ts";
 import { type ReleaseLocation, renderUpgrade, type Upgrade } from "./render-upgrade.ts";
 import { listReleases, readHistory, storedRelease } from "./stored.ts";
+import { checkServerSideApply } from "./version.ts";
 
 /** A port caches its dry runs for one plan. The search for values would otherwise render the unchanged release in each trial. */
 type DryRuns = Map<string, Promise<JsonObject | Refusal>>;
@@ -70,6 +71,7 @@ export function openHelm(parts: HelmParts): Helm {
       return known.hideInSlices(tagged);
     },
     checkProgram: () => (findHelm(parts.searchPath) === null ? noHelmRefusal() : null),
+    checkCanApply: async (head, content) => (content.isServerSide ? checkServerSideApply(parts, head) : null),
     render: (head, request) => render(renderParts, head, request),
     openChart: (release, install) => openChart(parts, release, install),
     run: (change, options, repositories) => run(parts, change, options, repositories),
@@ -102,7 +104,8 @@ async function render(
     { place, release, charts, dryRun: freshDryRun, cachedDryRun, key: parts.key },
     request,
   );
-  if (isRefusal(rendered)) return rendered;
+  // Only after a failure, since the search for values renders many times.
+  if (isRefusal(rendered)) return (isServerSide(release) ? await checkServerSideApply(parts, head) : null) ?? rendered;
   const content = await releaseContent(rendered.release, parts);
   if (isRefusal(content)) return content;
   const { pin, crds } = charts.next;
@@ -219,5 +222,5 @@ function upgradeCall({ name, namespace }: ReleaseName, { base, chart, assignment
 
 /** Nobody approved removing old revisions. Manually changed fields are shown on the card, so Helm may overwrite them. */
 function applyFlags(base: JsonObject): readonly string[] {
-  return ["--history-max=0", ...(base.apply_method === "ssa" ? ["--force-conflicts"] : [])];
+  return ["--history-max=0", ...(isServerSide(base) ? ["--force-conflicts"] : [])];
 }
