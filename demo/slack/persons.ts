@@ -13,7 +13,6 @@ import type { ActionSource, PageAct } from "./page-protocol.ts";
 import { objsOf, textOf } from "./read.ts";
 import type { Obj, StoredFile, ViewRecord } from "./records.ts";
 import { directChannel } from "./web-api/direct.ts";
-import { fileJson } from "./wire.ts";
 
 /** Where something is used: a message, the person's topmost modal, or their Home. */
 type Where = { readonly channel: string; readonly ts: string } | "modal" | "home";
@@ -113,7 +112,7 @@ export function personOf(inside: SlackContext, id: string): Person {
     },
     submit: async (fields = {}) => {
       const view = top();
-      const state = typed(inside, view, fields);
+      const state = typed(view, fields);
       return act({ kind: "submit-view", as: id, viewId: view.id, state });
     },
     closeModal: async () => act({ kind: "close-view", as: id, viewId: top().id }),
@@ -137,11 +136,7 @@ function findField(blocks: readonly Obj[], name: string) {
 }
 
 /** Fields by action_id or block_id, as `state.values` wants them. */
-function typed(
-  inside: SlackContext,
-  view: ViewRecord,
-  fields: Fields,
-): Readonly<Record<string, Readonly<Record<string, Obj>>>> {
+function typed(view: ViewRecord, fields: Fields): Readonly<Record<string, Readonly<Record<string, Obj>>>> {
   const elements = elementsOf(objsOf(view.view.blocks));
   const state: Record<string, Record<string, Obj>> = {};
   for (const [name, given] of Object.entries(fields)) {
@@ -153,21 +148,13 @@ function typed(
     const choice = typeof given === "string" ? { value: given } : { values: given };
     const blockId = textOf(found.block.block_id);
     const value =
-      found.element.type === "file_input" ? { files: handedIn(inside, [given].flat()) } : chosen(found.element, choice);
+      found.element.type === "file_input"
+        ? { files: [given].flat().map((id) => ({ id })) }
+        : chosen(found.element, choice);
     state[blockId] = {
       ...state[blockId],
       [textOf(found.element.action_id)]: { type: found.element.type, ...value },
     };
   }
   return state;
-}
-
-/** Files in a form are shared in no channel, and the app may read them all the same. */
-function handedIn(inside: SlackContext, ids: readonly string[]): readonly Obj[] {
-  return ids.map((id) => {
-    const file = inside.state.files.get(id);
-    if (file === undefined) throw new Error(`there is no file ${id}`);
-    inside.state.putFile({ ...file, isInForm: true });
-    return fileJson(inside, file);
-  });
 }

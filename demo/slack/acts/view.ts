@@ -6,6 +6,7 @@ import { isObj, objOf, objsOf, textOf } from "../read.ts";
 import type { Obj, ViewRecord } from "../records.ts";
 import { validateView } from "../web-api/views.ts";
 import { viewJson } from "../wire.ts";
+import { withWholeFiles } from "./form-files.ts";
 import { type ActOutcome, commonPayloadFields, done, lookUpUser, problem, VIEW_ERROR_TEXT } from "./outcome.ts";
 import { isFilled, stateValues } from "./values.ts";
 
@@ -45,11 +46,13 @@ export async function submitView(inside: SlackContext, act: SubmitView): Promise
   inside.modals.keepValues(record.id, values);
   const errors = unfilled(record, values);
   if (Object.keys(errors).length > 0) return { ok: false, errors };
+  const sent = withWholeFiles(inside, act.as, values);
+  if (sent === null) return problem("A file of this form is not yours, or was deleted.");
   const payload = {
     type: "view_submission",
     ...commonPayloadFields(inside, user.value),
     trigger_id: inside.tickets.newTrigger({ user: act.as, viewId: record.id }),
-    view: viewJson({ ...record, values }),
+    view: viewJson({ ...record, values: sent }),
     response_urls: [],
   };
   const answer = await inside.courier.ask({ kind: "interactive", payload, acceptsResponse: true });
