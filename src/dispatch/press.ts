@@ -7,6 +7,7 @@ import { isRefusal, refuse } from "../core/refusal.ts";
 import { anyProof, checkProof } from "./check-proof.ts";
 import type { CommandDeps } from "./handling.ts";
 import { firstResult } from "./hooks.ts";
+import { requestKeptManifest } from "./kept-manifest.ts";
 import { findRequestFor, noVisibleRequest } from "./privacy/hidden-on-web.ts";
 import { handleLookingButton } from "./request/looking.ts";
 import { isOwnCard, readCardValue } from "./vote/own-buttons.ts";
@@ -18,6 +19,7 @@ const commandButtons: ReadonlySet<string> = new Set([
   "undo",
   "ask-anyway",
   "next-page",
+  "request-manifest",
   "open-form",
   "show-request",
   "cancel-request",
@@ -60,6 +62,8 @@ export async function handleCardButton(
     case "ask-anyway":
     case "next-page":
       return handle(commandDeps, asCommand(origin, value));
+    case "request-manifest":
+      return requestKeptManifest(commandDeps, press);
     case "open-form": {
       const forms = firstResult(commandDeps.deps, (feature) => feature.forms);
       if (forms === undefined) break;

@@ -108,7 +108,7 @@ test("a request is called one's own only for its requester, not for another pers
   assert.match(await textOf({ action, person: agent }), /^already-so: asker already asked for this/);
 });
 
-test("a dry run offers its command only to a person, never for a manifest, and without the reason if shared", async () => {
+test("a dry run offers its command only to a person, never with a manifest in it, and without the reason if shared", async () => {
   const handling = fakeHandling();
   const typed = await resolve(handling, "restart shop/checkout --dry-run because it leaks");
   const offered = (other: object) => commandToRequest(handling.deps, { ...typed, ...other }, makePlan("Restart"));

@@ -43,6 +43,7 @@ type ButtonAction =
   | "undo"
   | "ask-anyway"
   | "run-late"
+  | "request-manifest"
   | "next-page";
 
 export interface Step {

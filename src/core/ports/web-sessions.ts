@@ -1,4 +1,5 @@
-// The store's port for what the web page keeps for a browser. All of it is encrypted, expires, and is in no backup.
+// The store's port for what the web page keeps for a browser, and for a dry run's manifest.
+// All of it is encrypted, expires, and is in no backup.
 
 import type { Json } from "../json/json.ts";
 

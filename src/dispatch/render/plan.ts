@@ -3,7 +3,7 @@
 import { formatRuleNames } from "../../approvals/policy/explain.ts";
 import { diffAttachment, planParts, sentenceText } from "../../changes/render/request.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
-import { code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
+import { type Button, code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
 import type { Decision, Freeze } from "../../core/policy/policy.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { checkNoRollback } from "../../core/records/sql.ts";
@@ -18,11 +18,13 @@ export interface DryRunFacts {
   readonly halted: string | null;
   /** The command without `--dry-run`; null if it is not to be offered. */
   readonly command: string | null;
+  /** The value of the button that requests a command with a manifest. */
+  readonly keptManifest?: string | null;
   readonly leftOutFlags?: string | undefined;
 }
 
 export function dryRunMessage(plan: Plan, decision: Decision, facts: DryRunFacts): Message {
-  const { frozen, halted, command, leftOutFlags } = facts;
+  const { frozen, halted, command, keptManifest, leftOutFlags } = facts;
   const what = leftOutFlags ? "it without that" : "it";
   const rollback = checkNoRollback(plan.changes);
   const isOffered = command !== null && frozen === null && halted === null && rollback === null;
@@ -38,6 +40,7 @@ export function dryRunMessage(plan: Plan, decision: Decision, facts: DryRunFacts
     { kind: "small", text: ["Nothing was changed."] },
     ...(leftOutFlags ? [leftOutPart(leftOutFlags)] : []),
     ...(isOffered ? requestParts(decision, command, what) : []),
+    ...(keptManifest ? [requestButton("request-manifest", keptManifest, what)] : []),
   ];
   return message(`Dry run: ${plan.title}`, parts, isSmallPlan(plan) ? [] : diffAttachment(plan, "dry-run"));
 }
@@ -50,9 +53,11 @@ function leftOutPart(flags: string): Part {
 function requestParts(decision: Decision, command: string, what: string): readonly Part[] {
   if (decision.kind === "deny") return [];
   if (decision.kind === "allow") return [{ kind: "text", text: [`To run ${what}, type `, code(`/ops ${command}`)] }];
-  return [
-    { kind: "buttons", buttons: [{ action: "run-command", label: `Request ${what}`, value: escapedText(command) }] },
-  ];
+  return [requestButton("run-command", escapedText(command), what)];
+}
+
+function requestButton(action: Button["action"], value: string, what: string): Part {
+  return { kind: "buttons", buttons: [{ action, label: `Request ${what}`, value }] };
 }
 
 function frozenParts(frozen: DryRunFacts["frozen"]): readonly Piece[] {

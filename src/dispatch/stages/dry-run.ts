@@ -8,6 +8,7 @@ import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import type { CommandDeps } from "../handling.ts";
+import { keepManifest } from "../kept-manifest.ts";
 import { commandToRequest } from "../offer-request.ts";
 import { lockedChanges } from "../plan/lock-keys.ts";
 import { privacyDetails } from "../privacy/commands.ts";
@@ -22,12 +23,15 @@ export async function answerDryRun({ deps }: CommandDeps, planned: Planned, dryR
   const { decision, frozen } = dryRun;
   await recordDryRun(deps, planned, decision);
 
+  const halted = runsDuringHalt({ plan, requester: command.person }) ? null : await currentHaltText(deps);
+  const hasButton = decision.kind === "approvals" && frozen === null && halted === null;
   const message = dryRunMessage(plan, decision, {
     missing: decision.kind === "approvals" ? formatInitialNeed(decision.requirement.need) : "",
     frozen,
     leftOutFlags: command.parsed.leftOutFlags,
     command: commandToRequest(deps, command, plan),
-    halted: runsDuringHalt({ plan, requester: command.person }) ? null : await currentHaltText(deps),
+    keptManifest: hasButton ? await keepManifest(deps, command) : null,
+    halted,
   });
   return { kind: "message", message, audience: command.commandContext.isShared ? "channel" : "asker" };
 }
