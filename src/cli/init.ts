@@ -17,6 +17,7 @@ import { podParts } from "./doctor/all-checks.ts";
 import { runDoctor } from "./doctor.ts";
 import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
 import { askClusterUsers } from "./init/access.ts";
+import { addKinds } from "./init/add-kinds.ts";
 import { addAlerts, tokenFileName } from "./init/alerts.ts";
 import { homeCluster } from "./init/cluster-setup.ts";
 import { addCluster } from "./init/clusters.ts";
@@ -47,7 +48,7 @@ import { configFile, readConfig } from "./settings.ts";
 const answerFlags = [
   ...["add", "runs-on", "image", "namespace", "installation", "storage-class"],
   ...["policy", "engineers", "approvers", "approvals-channel", "audit-channel"],
-  ...["jobs", "cluster-users", "clusters"],
+  ...["jobs", "cluster-users", "clusters", "kinds", "namespaces"],
   ...["context", "name", "environment", "with", "prometheus-url", "alertmanager-url", "loki-url"],
   ...["cloud-identity", "bot-user", "destinations", "on-call", "time-zone", "url", "pager", "pager-url"],
   ...["issuer", "client-id", "slack-client-id", "idp-engineers", "idp-approvers", "user-prefix"],
@@ -68,7 +69,8 @@ const options = {
 export const init: CliRun = (argv, env) => runInit(argv, env, readBuild());
 
 export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, build: Build): Promise<number> {
-  const { values } = parseOptions({ args: [...argv], options, strict: true });
+  const allowPositionals = /(^| )--add[ =]kind( |$)/.test(argv.join(" "));
+  const { values, positionals } = parseOptions({ args: [...argv], options, strict: true, allowPositionals });
   const {
     config: file,
     kubeconfig = null,
@@ -80,7 +82,7 @@ export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, b
     ...answers
   } = values;
   const questions = new Questions(
-    answers,
+    positionals.length === 0 ? answers : { ...answers, kinds: positionals.join() },
     noInput !== true && process.stdin.isTTY === true && process.stdout.isTTY === true,
   );
   if (link === true) {
@@ -149,7 +151,7 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
     secrets: new Map(),
     otherFiles: new Map(),
     addedClusters: new Map(),
-    addedKinds: new Map(),
+    rbacAdditions: new Map(),
     knownClusters: new Map(),
     buildsImage: false,
     isRotation: false,
@@ -210,6 +212,7 @@ async function addToInstallation(run: InitRun): Promise<(() => void) | undefined
       { value: "web", label: "The web page", hint: "requests and votes, also while Slack is down" },
       { value: "database", label: "A PostgreSQL database", hint: "what is slow, and approved SQL" },
       { value: "jobs", label: "Apply, delete and grant", hint: "you pick which" },
+      { value: "kind", label: "More kinds for apply", hint: "such as Roles or a custom kind" },
       { value: "access", label: "Temporary access", hint: "or further people's cluster users" },
       { value: "exec", label: "Commands in pods", hint: "each needs approval" },
       { value: "shells", label: "Recorded shells", hint: "they need sign-in and agents" },
@@ -229,6 +232,7 @@ async function addToInstallation(run: InitRun): Promise<(() => void) | undefined
   else if (choice === "sign-in") await addSignIn(questions, draft, env);
   else if (choice === "web") await addWebPage(questions, draft, env);
   else if (choice === "jobs") await addJobs(run);
+  else if (choice === "kind") await addKinds(run, loadDraftConfig(draft));
   else if (choice === "access") await addJobs(run, "grant");
   else if (choice === "exec") await addJobs(run, "exec");
   else if (choice === "shells") await addShells(run);

@@ -1,5 +1,6 @@
 // Defines the facts that only some refusals have. Code reads them. They are never stored, logged or given to a plugin.
 
+import type { Locator } from "./kube/kube.ts";
 import type { Edits } from "./records/edit.ts";
 import type { ProofDemands } from "./records/proof-demands.ts";
 
@@ -25,6 +26,8 @@ type TypedTextDetail =
 type DocumentDetail =
   /** The first document that it is about: "Document 2 (line 14)". */
   | { readonly kind: "document"; readonly name: string }
+  /** The objects that would change. `otherErrors` is the message without those that RBAC has refused, or "". */
+  | { readonly kind: "manifest-objects"; readonly objects: readonly ManifestObject[]; readonly otherErrors: string }
   /** `line` counts from 1. `valuePath` is absent if a key is wrong, and not a value. */
   | { readonly kind: "position"; readonly line: number; readonly valuePath?: readonly (string | number)[] };
 
@@ -32,6 +35,8 @@ type DocumentDetail =
 type ServerDetail =
   /** For `cluster-forbids`: RBAC lacks a right, and the hint does not say how to print it. Only the server names `group`. */
   | { readonly kind: "missing-right"; readonly resource?: string; readonly group?: string }
+  /** For `cluster-forbids`: the approved group lacks a right, and the hint says how to print it. */
+  | { readonly kind: "missing-approved-right"; readonly resource: string }
   /** A cluster answered with 401, 429 or a fault of its own. */
   | { readonly kind: "http-status"; readonly status: number }
   | { readonly kind: "retry-after"; readonly waitMs: number }
@@ -71,6 +76,12 @@ type ReplyDetail =
   | { readonly kind: "proof"; readonly demands: ProofDemands; readonly diff: string | null }
   /** The hint says to sign in again. */
   | { readonly kind: "sign-in-again" };
+
+export interface ManifestObject {
+  readonly object: Locator;
+  /** RBAC lacks a right to read or write it. */
+  readonly isForbidden: boolean;
+}
 
 export interface WrongValue {
   /**

@@ -74,12 +74,13 @@ const authentication = "authentication.k8s.io";
 const onBehalf = "impersonate-on:user-info:";
 const readVerbs: readonly string[] = ["get", "list", "watch"];
 
-/** Pure: the same input gives the same objects, in the order in which they can be applied. */
-export function rbacObjects(input: RbacInput): readonly JsonObject[] {
+/** Pure: the same input gives the same objects, in the order in which they can be applied. `moreRoles` get their rights elsewhere. */
+export function rbacObjects(input: RbacInput, moreRoles: readonly string[] = []): readonly JsonObject[] {
   const roles = approvedRoles(input);
   const places: RbacScopes = { namespaces: input.namespaces, accounts: input.granted.accounts };
   const { recorded = [] } = input;
-  const names = [...roles.map(({ name }) => name), ...recorded.map(({ group }) => group)];
+  const more = moreRoles.map((role) => approvedGroup(role, input.installation));
+  const names = [...new Set([...roles.map(({ name }) => name), ...more, ...recorded.map(({ group }) => group)])];
   const shells = recorded.map(({ rules }) => ({ rules: { namespaces: rules, accounts: [], cluster: [] } }));
   const bot = botSubject(input.bot);
   const toBot = { places, subject: bot };
@@ -202,17 +203,20 @@ export function endRules({ granted }: Pick<RbacInput, "granted">): ScopedRules {
   };
 }
 
-/** Leaves out `bind`, which is a right and not a call, and reads, which are in the bot's own role. */
+/** The rules by which the bot may send these writes for a person. `bind` and `escalate` are no calls, and reads are in its own role. */
+export function onBehalfRules(rules: readonly Rule[]): readonly Rule[] {
+  const isWrite = (verb: string): boolean => ![...readVerbs, "bind", "escalate"].includes(verb);
+  const writes = rules.map((rule) => ({ ...rule, verbs: rule.verbs.filter(isWrite) }));
+  // The API server rejects a rule without a verb.
+  return mergeRules(writes.filter(({ verbs }) => verbs.length > 0)).map((rule) => ({
+    ...rule,
+    verbs: rule.verbs.map((verb) => onBehalf + verb),
+  }));
+}
+
 function actRules(roles: readonly { readonly rules: ScopedRules }[]): ScopedRules {
-  const acts = (pick: (rules: ScopedRules) => readonly Rule[]): readonly Rule[] => {
-    const called = roles.flatMap(({ rules }) => pick(rules)).filter(({ verbs }) => !verbs.includes("bind"));
-    const writes = called.map((rule) => ({ ...rule, verbs: rule.verbs.filter((verb) => !readVerbs.includes(verb)) }));
-    // The API server rejects a rule without a verb.
-    return mergeRules(writes.filter(({ verbs }) => verbs.length > 0)).map((rule) => ({
-      ...rule,
-      verbs: rule.verbs.map((verb) => onBehalf + verb),
-    }));
-  };
+  const acts = (pick: (rules: ScopedRules) => readonly Rule[]): readonly Rule[] =>
+    onBehalfRules(roles.flatMap(({ rules }) => pick(rules)));
   return {
     namespaces: acts(({ namespaces }) => namespaces),
     accounts: acts(({ accounts }) => accounts),

@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { parse } from "yaml";
-import { startSampleCluster } from "../../demo/cluster/cluster.ts";
+import { parse, parseAllDocuments } from "yaml";
+import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import type { LocalSlackOptions } from "../../demo/slack/local-slack.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
@@ -104,6 +104,12 @@ interface InitEnvOptions {
   readonly oneAddress?: boolean;
   /** No answer names its FlowSchema. */
   readonly stripsHeaders?: boolean;
+}
+
+/** Leaves out the admission policy, which only a real API server evaluates. */
+export function putRbac({ objects }: SampleCluster, manifest: string): void {
+  for (const object of parseAllDocuments(manifest).map((document) => document.toJS()))
+    if (!object.kind.startsWith("ValidatingAdmissionPolicy")) objects.put(object);
 }
 
 /** The lines of `init`'s last steps that are commands. */

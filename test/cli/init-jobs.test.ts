@@ -75,19 +75,16 @@ test("one flag sets up apply, delete and grant", async (t) => {
     const rights = rightsIn(env, "production");
     for (const right of ["create services", "delete pods", "bind clusterroles"])
       assert.ok(rights.includes(right), right);
-    assert.doesNotMatch(
-      rights.join("\n"),
-      / secrets|exec|(create|patch|delete) (roles|clusterrole|namespaces|serviceacc)/,
-    );
+    assert.doesNotMatch(rights.join("\n"), /exec|(create|patch|delete) (roles|clusterrole)/);
   });
 
-  await t.test("each needs approval, and none reaches the bot, kube-system, Secrets or RBAC", () =>
+  await t.test("each needs approval, and none reaches the bot, kube-system or RBAC", () =>
     assertDecisions(env, "production", [
       ...["pod/a", "service/a", "configmap/a", "ingress.networking.k8s.io/a"].flatMap((object): Row[] => [
         ["apply", `shop/${object}`, approved],
         ["delete", `shop/${object}`, approved],
       ]),
-      ...["shop/secret/a", "shop/rolebinding.rbac.authorization.k8s.io/a", "/namespace/ops"].flatMap((place): Row[] => [
+      ...["shop/rolebinding.rbac.authorization.k8s.io/a", "ops/secret/a"].flatMap((place): Row[] => [
         ["apply", place, "deny"],
         ["delete", place, "deny"],
       ]),
@@ -146,7 +143,9 @@ test("an installation in staging, with Argo CD, adds the jobs later", async (t) 
       assert.ok(harms.includes(risk), risk);
 
     await assertDecisions(env, "production", [
-      ...harms.map((risk): Row => ["scale", `shop/${workload}`, approved, { risks: [risk] }]),
+      ...harms.map(
+        (risk): Row => ["scale", `shop/${workload}`, risk === "privilege-gain" ? "deny" : approved, { risks: [risk] }],
+      ),
       ["restart", `shop/${workload}`, "allow", { risks: ["pod-privileged"], newRisks: [] }],
       ["rollback", `shop/${workload}`, "allow", { risks: ["gitops-owns", "service-account-power", "mutable-tag"] }],
       ["helm rollback", `shop/${workload}`, "deny", { risks: ["outage"] }],
@@ -180,7 +179,8 @@ test("an installation in staging, with Argo CD, adds the jobs later", async (t) 
       ["delete", "shop/pod/a", "allow", { risks: ["deletion"] }],
       ["delete", "shop/pod/a", approved, { risks: ["deletion", "outage"] }],
       ["apply", "gitops/job.batch/a", approved],
-      ["apply", "shop/secret/a", "deny", { risks: ["outage"] }],
+      ["apply", "shop/secret/a", approved],
+      ["apply", "shop/role.rbac.authorization.k8s.io/a", "deny", { risks: ["outage"] }],
       ["apply", "argocd/application.argoproj.io/a", { deny: "production-manifests" }],
       ...["pod-privileged", "host-path", "service-account-power"].flatMap((risk) =>
         ["apply", "set image", "set env", "patch"].map(

@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { parse, parseAllDocuments, stringify } from "yaml";
+import { parse, stringify } from "yaml";
 import { seedApps } from "../../demo/gitops/start.ts";
 import { runCli } from "../cli/capture.ts";
+import { putRbac } from "../cli/init-env.ts";
 import { object, workload } from "../dispatch/affected/objects.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { sendCommand } from "../support/chat.ts";
@@ -49,7 +50,7 @@ test("the starting policy for staging", async (t) => {
   assert.equal(code, 0, out + err);
 
   const read = (name: string): string => readFileSync(join(folder, name), "utf8");
-  for (const document of parseAllDocuments(read("rbac-staging.yaml"))) cluster.objects.put(document.toJS());
+  putRbac(cluster, read("rbac-staging.yaml"));
   const { http, operations, dataDirectory } = parse(readFileSync(env.configFile, "utf8"));
   writeFileSync(env.configFile, stringify({ ...parse(read("countersign.yaml")), http, operations, dataDirectory }));
   await env.startBot({ pace: noRateLimit });

@@ -5,6 +5,7 @@ import type { PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { nameOf, type RiskFamily, riskFact } from "./fact.ts";
+import { gainedPrivilegeRisks } from "./gained-privileges.ts";
 import { accountReasons, hostNamespaces, taggedImages } from "./pod-reasons.ts";
 import { changedPodSpecs, podSpecsOf } from "./pod-specs.ts";
 import { markPreexisting } from "./preexisting.ts";
@@ -33,7 +34,12 @@ function podSpecRisks(pod: PodSpec, change: PreviewedChange, oldPod: PodSpec | u
     facts.push(
       riskFact("host-namespace", "high", `${name} shares its node's namespaces: ${namespaces.join(", ")}.`, change),
     );
-  return [...facts, ...accountRisks(pod, change), ...imageRisks(pod, change)];
+  return [
+    ...facts,
+    ...gainedPrivilegeRisks(pod, change, oldPod),
+    ...accountRisks(pod, change),
+    ...imageRisks(pod, change),
+  ];
 }
 
 function securityLevelRisks(pod: PodSpec, change: PreviewedChange, oldPod: PodSpec | undefined): readonly RiskFact[] {

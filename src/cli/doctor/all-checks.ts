@@ -1,5 +1,6 @@
 import { checkAccounts } from "./accounts.ts";
 import { checkAgentTokens } from "./agent-tokens.ts";
+import { checkAppKinds } from "./app-kinds.ts";
 import { checkArchive } from "./archive.ts";
 import { checkAuditLog } from "./audit-log.ts";
 import { checkCallers } from "./callers.ts";
@@ -83,6 +84,7 @@ export const checks: readonly (readonly [what: string, check: Check, ...parts: D
   ["addresses for people", checkPublicServers, "clusters"],
   ["impersonation", checkImpersonation, "clusters"],
   ["enforcement", checkEnforcement, "clusters"],
+  ["kinds of apps", checkAppKinds, "clusters"],
   ["accounts", checkAccounts, "clusters"],
   ["Secret reader", checkSecretReader, "clusters"],
   ["rules for watches", checkWatchRules, "clusters"],

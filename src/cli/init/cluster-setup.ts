@@ -43,6 +43,12 @@ export function homeCluster({ config }: Draft): string {
 export const homeSurvey = (draft: Draft): Survey | undefined =>
   draft.knownClusters.get(homeCluster(draft))?.admin?.survey;
 
+/** What the admin's context sees, or else the picked one. undefined if neither answered in this run. */
+export function clusterSurvey({ knownClusters }: Draft, cluster: string): Survey | undefined {
+  const known = knownClusters.get(cluster);
+  return known?.admin?.survey ?? known?.survey;
+}
+
 /** Returns the bot's namespace, or a placeholder if it is unknown. A guess could replace another bot's Secret. */
 export function botNamespace(draft: Draft, placeholder = "BOT_NAMESPACE"): string {
   const bot = clusterSetup(draft, homeCluster(draft))?.bot;

@@ -79,7 +79,7 @@ function rememberCluster(
 ): void {
   const { fingerprint } = admin?.survey ?? survey;
   const contexts = [context.name, ...(admin === null ? [] : [admin.context])];
-  run.draft.knownClusters.set(name, { fingerprint, route: context.route, admin, contexts, services: survey.services });
+  run.draft.knownClusters.set(name, { fingerprint, route: context.route, admin, contexts, survey });
   run.draft.addedClusters.set(name, {
     context: admin?.context ?? adminPlaceholder,
     kubeconfig: admin?.kubeconfig ?? null,

@@ -10,6 +10,7 @@ import type { Fingerprint } from "../../integrations/kubernetes/survey/fingerpri
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
 import { UsageError } from "../args.ts";
+import type { RbacOptions } from "../rbac/options.ts";
 
 type Path = readonly (string | number)[];
 
@@ -99,7 +100,11 @@ export class YamlFile {
 
   removeNamed(path: Path, name: string): void {
     const found = this.find(path, name);
-    if (found !== null && this.#document.deleteIn(found)) this.#isChanged = true;
+    if (found !== null) this.remove(found);
+  }
+
+  remove(path: Path): void {
+    if (this.#document.deleteIn(path)) this.#isChanged = true;
   }
 }
 
@@ -129,9 +134,11 @@ export interface KnownCluster {
   readonly admin: AdminContext | null;
   /** The contexts that lead to the cluster. */
   readonly contexts: readonly string[];
-  /** For a cluster that this run adds: its Services, as the picked context lists them. */
-  readonly services?: readonly Json[] | null;
+  /** For a cluster that this run adds: what the picked context sees. */
+  readonly survey?: Survey;
 }
+
+export type RbacAdditions = Pick<RbacOptions, "kinds" | "addedKinds" | "admissionPolicy">;
 
 export interface Draft {
   readonly config: YamlFile;
@@ -145,8 +152,8 @@ export interface Draft {
   /** The text of each file, by path. */
   readonly otherFiles: Map<string, string>;
   readonly addedClusters: Map<string, ClusterSetup>;
-  /** The resources that `apply` and `delete` get rights on, by cluster. */
-  readonly addedKinds: Map<string, readonly string[]>;
+  /** What this run adds to the saved options of the RBAC, by cluster. */
+  readonly rbacAdditions: Map<string, RbacAdditions>;
   readonly knownClusters: Map<string, KnownCluster>;
   buildsImage: boolean;
   /** Only secrets are replaced. */

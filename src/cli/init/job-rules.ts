@@ -78,6 +78,24 @@ export function protectionRule({ cluster, isRelaxed }: JobScope, namespaces: rea
   };
 }
 
+/** `run` and `exec` only copy a workload that has its privileges already. */
+export function privilegesRule({ cluster }: JobScope): NamedEntry {
+  return {
+    name: `${cluster}-privileges`,
+    when: { clusters: cluster, actions: "change", risks: "privilege-gain", if: '!(typed in ["run", "exec"])' },
+    deny: "A workload may not gain privileges, host mounts or host namespaces. Ask the cluster's admin.",
+  };
+}
+
+export function privilegesCase({ cluster }: JobScope): NamedEntry {
+  const places = [`${cluster}:shop/deployment.apps/checkout`];
+  return {
+    name: `no workload gains privileges in ${cluster}`,
+    given: { who: { groups: "engineers" }, verb: "apply", places, risks: "privilege-gain" },
+    expect: "deny",
+  };
+}
+
 /** The protected namespaces refuse such a grant too. This rule says what to ask for instead. */
 export function wideGrantsRule({ cluster }: JobScope): NamedEntry {
   return {

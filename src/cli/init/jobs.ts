@@ -3,11 +3,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { at, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { formatList } from "../../core/text/format-list.ts";
-import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { UsageError } from "../args.ts";
-import { accountNamespace } from "../bot-namespace.ts";
-import { configuredToolNamespaces, foundToolNamespaces } from "../tool-namespaces.ts";
 import { addViewRole } from "./access.ts";
+import { protectedNamespacesOf, toolNamespaces } from "./app-namespaces.ts";
 import { clusterRbacFile, clusterSetup } from "./cluster-setup.ts";
 import type { Draft } from "./draft.ts";
 import { harmCase, harmRules, toolNamespacesRuleName } from "./harm-rules.ts";
@@ -17,9 +15,13 @@ import {
   jobCases,
   jobResources,
   jobRules,
+  privilegesCase,
+  privilegesRule,
   protectionRule,
   wideGrantsRule,
 } from "./job-rules.ts";
+import { addAdmissionPolicy, addKindRights, addToRbac } from "./kind-rights.ts";
+import { addDeleteRules, addKindRules, appKinds, listOpenedKinds } from "./kind-rules.ts";
 import { type Approvals, allGroups, detectStartingPolicy, requireSignedInApprovers, rulesPath } from "./policies.ts";
 import type { Choice, Questions } from "./questions.ts";
 import type { InitContext } from "./run.ts";
@@ -34,7 +36,7 @@ const mainJobs = choices.map(({ value }) => value);
 
 const resourceNames = jobResources.map((resource) => resource.split(".")[0]).join(", ");
 const rights: Readonly<Record<Job, string>> = {
-  apply: `create and patch ${resourceNames}`,
+  apply: `create and patch ${resourceNames}; and the further kinds of an app, named below`,
   delete: `delete and patch ${resourceNames}; with Argo CD, Flux or Helm also create them`,
   grant: "create RoleBindings to the role view or to rights that it has; in each cluster, delete any RoleBinding",
   exec: "run any command in any pod, and so read its Secrets",
@@ -93,7 +95,7 @@ export async function addShells(run: InitContext): Promise<void> {
   addRecordedRole(draft);
 }
 
-async function askClusters({ questions, draft }: InitContext): Promise<readonly string[]> {
+export async function askClusters({ questions, draft }: InitContext): Promise<readonly string[]> {
   const names = listAt(draft.config.json, "clusters").map((cluster) => textAt(cluster, "name"));
   if (names.length === 1 && !questions.has("clusters")) return names;
   const all = names.map((value) => ({ value, label: value }));
@@ -101,7 +103,7 @@ async function askClusters({ questions, draft }: InitContext): Promise<readonly 
 }
 
 /** An admin may have given staging approvals, so its rule decides, and not its name. */
-function jobScope({ config }: Draft, cluster: string, approvals: Approvals): JobScope {
+export function jobScope({ config }: Draft, cluster: string, approvals: Approvals): JobScope {
   const environment = textAt(config.json, ...(config.find(["clusters"], cluster) ?? []), "environment");
   const rule = config.find(rulesPath, environment);
   const { allow, when } = mapAt(rule && at(config.json, ...rule));
@@ -120,24 +122,48 @@ function writeJobs(run: InitContext, jobs: readonly Job[], scope: JobScope): voi
   const { questions, draft } = run;
   const { config, cases } = draft;
   const { cluster } = scope;
-  const protection = protectionRule(scope, protectedNamespaces(draft, cluster));
+  const protection = protectionRule(scope, protectedNamespacesOf(draft, cluster));
   if (config.find(rulesPath, protection.name) === null)
     questions.say(
       `The rule ${protection.name} closes kube-system and the bot's namespaces, also to a sync or a drain that reaches them.`,
     );
   config.addNamed(rulesPath, protection, "the “if” leaves out outside systems");
   config.addNamed(rulesPath, wideGrantsRule(scope));
+  addPrivilegesRule(run, scope);
   if (clusterSetup(draft, cluster) === null)
     questions.warn(
       `${clusterRbacFile(draft, cluster)} does not name the bot's namespace. Check that the rule ${protection.name} lists it.`,
     );
   if (scope.isRelaxed) writeHarmRules(run, scope);
+  // A job that is set up already keeps its kinds.
+  const newJobs = jobs.filter((job) => config.find(rulesPath, `${cluster}-${job}`) === null);
   writeRules(draft, jobs, scope);
+  if (newJobs.includes("apply")) addAppKinds(run, scope);
+  if (newJobs.includes("delete")) addDeleteRules(draft, scope, listOpenedKinds(draft, scope));
   if (jobs.includes("delete")) cases.removeNamed(["cases"], `nobody deletes in ${cluster}`);
-  if (jobs.includes("apply") || jobs.includes("delete")) draft.addedKinds.set(cluster, jobResources);
+  if (jobs.includes("apply") || jobs.includes("delete")) addToRbac(draft, cluster, { kinds: jobResources });
   if (jobs.includes("grant")) addViewRole(draft, cluster);
   if (jobs.includes("exec")) config.set([...(config.find(["clusters"], cluster) ?? []), "podCommands", "free"], true);
   if (at(config.json, "identity") !== undefined) requireSignedInApprovers(draft);
+}
+
+export function addPrivilegesRule({ questions, draft: { config, cases } }: InitContext, scope: JobScope): void {
+  const rule = privilegesRule(scope);
+  if (config.find(rulesPath, rule.name) !== null) return;
+
+  questions.say(`The rule ${rule.name} denies a workload that gains privileges, host mounts or host namespaces.`);
+  config.add(rulesPath, rule);
+  cases.addNamed(["cases"], privilegesCase(scope));
+}
+
+function addAppKinds(run: InitContext, scope: JobScope): void {
+  const { cluster } = scope;
+  const obstacle = addAdmissionPolicy(run, cluster);
+  if (obstacle !== null) run.questions.warn(`${cluster} gets no admission policy, so Secrets stay closed. ${obstacle}`);
+
+  const kinds = appKinds.filter(({ resource }) => resource !== "secrets" || obstacle === null);
+  for (const kind of kinds) addKindRules(run.draft, scope, kind, null);
+  addKindRights(run, cluster, { kinds, namespaces: null });
 }
 
 function writeRules({ config, cases }: Draft, jobs: readonly Job[], scope: JobScope): void {
@@ -166,19 +192,6 @@ function writeHarmRules({ questions, draft }: InitContext, scope: JobScope): voi
   for (const namespace of namespaces) config.addOnce([...ofTools, "when", "namespaces"], namespace);
 }
 
-function toolNamespaces({ config, knownClusters }: Draft, cluster: string): readonly string[] {
-  const known = knownClusters.get(cluster);
-  const services = known?.admin?.survey.services ?? known?.services ?? [];
-  return [...new Set([...foundToolNamespaces(services), ...configuredToolNamespaces(config.json, cluster)])];
-}
-
-/** The wildcard covers the default namespaces of grants, reapers and further bots. */
-function protectedNamespaces(draft: Draft, cluster: string): readonly string[] {
-  const usual = ["kube-system", "countersign", "countersign-*"];
-  const own = [accountNamespace(clusterSetup(draft, cluster)?.bot), textAt(draft.config.json, "access", "namespace")];
-  return [...usual, ...new Set(own.flatMap((name) => (name && !matchesAnyWildcard(usual, name) ? [name] : [])))];
-}
-
 /** A read-only policy had nothing to stop. */
 function addHaltRules({ config }: Draft): void {
   const when = (...verbs: readonly string[]) => ({ verbs, groups: allGroups });
@@ -205,8 +218,9 @@ function formatOwnRules(
   const rules = clusters.flatMap((cluster) => {
     const scope = jobScope(draft, cluster, 1);
     return [
-      protectionRule(scope, protectedNamespaces(draft, cluster)),
+      protectionRule(scope, protectedNamespacesOf(draft, cluster)),
       wideGrantsRule(scope),
+      privilegesRule(scope),
       ...harmRules(scope, toolNamespaces(draft, cluster)),
       ...jobs.flatMap((job) => jobRules(job, scope)),
     ];

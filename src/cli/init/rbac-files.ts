@@ -1,11 +1,14 @@
 // Makes one RBAC manifest for each cluster.
 import type { Config } from "../../core/config/config.ts";
 import { alertsUserName } from "../../core/kube/installation.ts";
+import { isInOneNamespace, parseAddedKind } from "../../kubernetes/added-kinds.ts";
+import { shellWord } from "../output.ts";
 import { rbacManifest } from "../rbac/manifest.ts";
-import { formatSavedRbac, readSavedRbac } from "../rbac/saved.ts";
+import { formatSavedRbac } from "../rbac/saved.ts";
 import { clusterRbacFile, clusterSetup } from "./cluster-setup.ts";
-import type { Draft } from "./draft.ts";
+import type { Draft, RbacAdditions } from "./draft.ts";
 import type { OutputFile } from "./files.ts";
+import { existingNamespaces, savedRbacOptions } from "./kind-rights.ts";
 
 /** A cluster that `init` did not add gets a manual step instead: the flags of its RBAC are unknown. */
 export function rbacFiles(draft: Draft, config: Config): readonly OutputFile[] {
@@ -15,17 +18,41 @@ export function rbacFiles(draft: Draft, config: Config): readonly OutputFile[] {
   return config.clusters.flatMap((cluster) => {
     const { name } = cluster;
     const [file, setup] = [clusterRbacFile(draft, name), clusterSetup(draft, name)];
-    const added = draft.addedKinds.get(name);
+    const changed = changedOptions(draft, name);
     if (setup !== null) {
       const { bot, constrained } = setup;
-      const saved = draft.config.isNew ? {} : readSavedRbac(file).options;
-      const kinds = added && { kinds: [...new Set([...(saved.kinds ?? []), ...added])] };
-      const options = { ...saved, ...kinds, bot, constrained, isOfInit: true };
+      const options = { ...savedRbacOptions(draft, name), ...changed, bot, constrained, isOfInit: true };
       return [{ file, text: rbacManifest(config, cluster, options) + formatSavedRbac(options, setup) }];
     }
     draft.manualSteps.push(
-      `Write the RBAC of ${name} again, with your own flags, and install it as its first lines say.${viewRoleHint}\n  countersign rbac --cluster ${name} --write${added ? ` --kinds ${added.join()}` : ""}`,
+      `Write the RBAC of ${name} again, with your own flags, and install it as its first lines say.${viewRoleHint}\n  countersign rbac --cluster ${name} --write${formatFlags(changed)}`,
     );
     return [];
   });
+}
+
+function changedOptions(draft: Draft, cluster: string): RbacAdditions {
+  const saved = savedRbacOptions(draft, cluster);
+  const added = draft.rbacAdditions.get(cluster) ?? {};
+  const union = (key: "kinds" | "addedKinds"): readonly string[] => [
+    ...new Set([...(saved[key] ?? []), ...(added[key] ?? [])]),
+  ];
+
+  // A RoleBinding in a namespace that was deleted would fail the whole installation.
+  const existing = existingNamespaces(draft, cluster);
+  const addedKinds = union("addedKinds").filter((text) => {
+    const kind = parseAddedKind(text);
+    return kind === null || existing === null || !isInOneNamespace(kind) || existing.includes(kind.scope);
+  });
+  const isChanged = addedKinds.join() !== (saved.addedKinds ?? []).join();
+  return {
+    ...added,
+    ...(added.kinds && { kinds: union("kinds") }),
+    ...((added.addedKinds || isChanged) && { addedKinds }),
+  };
+}
+
+function formatFlags({ kinds, addedKinds }: RbacAdditions): string {
+  const kindsFlag = kinds === undefined ? "" : ` --kinds ${kinds.join()}`;
+  return addedKinds === undefined ? kindsFlag : `${kindsFlag} --added-kinds ${shellWord(addedKinds.join())}`;
 }

@@ -15,6 +15,7 @@ import { systems } from "../../integrations/index.ts";
 import { botUserName } from "../../kubernetes/grants/removers.ts";
 import { botSubject, type ListedKind, rbacObjects } from "../../kubernetes/rbac.ts";
 import { accountNames, accountObjects } from "../../kubernetes/rbac-accounts.ts";
+import { addedKindObjects, addedKindWriters } from "../../kubernetes/rbac-added-kinds.ts";
 import { bindings } from "../../kubernetes/rbac-objects.ts";
 import { ownRbacObjects } from "../../kubernetes/rbac-own.ts";
 import type { RecordedRole } from "../../kubernetes/rbac-recorded.ts";
@@ -22,6 +23,7 @@ import { watchAccountObjects, watchTriggerObjects } from "../../kubernetes/rbac-
 import { enforcementReaderObjects } from "../../kubernetes/streams/rules.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
+import { admissionObjects, readAddedKinds } from "./admission.ts";
 import type { RbacOptions, Rights } from "./options.ts";
 import { readersObjects } from "./readers.ts";
 import { secretReaderManifests } from "./secret-reader.ts";
@@ -35,8 +37,12 @@ export function rbacManifest(config: Config, cluster: ClusterConfig, options: Rb
   const hasChannels = config.watches.channels.length > 0;
   const opensStreams = cluster.podCommands !== undefined || (rights.recorded ?? []).length > 0;
   const objects = [
+    // First, so that kubectl applies it before the rights that it limits.
+    ...admissionObjects(config, rights),
     ...catalogueManifests(config.access),
-    ...(cluster.impersonation === undefined ? ownRbacObjects(rights) : rbacObjects(rights)),
+    ...(cluster.impersonation === undefined
+      ? [...ownRbacObjects(rights), ...addedKindObjects(rights, "own")]
+      : [...rbacObjects(rights, [...addedKindWriters(rights).keys()]), ...addedKindObjects(rights, "impersonating")]),
     ...accountObjects(config, rights),
     ...secretReaderManifests(cluster, rights),
     ...(opensStreams && cluster.impersonation !== undefined
@@ -67,7 +73,10 @@ function alertsObjects({ accounts, installation }: Config, namespaces: Rights["n
 
 /** Each bot has its own value, so that deleting by this label leaves the rights of other bots. */
 export function withLabels(object: JsonObject, installation: Installation): JsonObject {
-  const labels = { "app.kubernetes.io/managed-by": rbacManagerName(installation) };
+  const labels = {
+    ...mapAt(object, "metadata", "labels"),
+    "app.kubernetes.io/managed-by": rbacManagerName(installation),
+  };
   return { ...object, metadata: { ...mapAt(object, "metadata"), labels } };
 }
 
@@ -98,6 +107,9 @@ function computeRights(config: Config, cluster: ClusterConfig, options: RbacOpti
     isOfInit: options.isOfInit === true,
     reads: [...basicReads, ...verbs.flatMap(({ reads }) => reads)],
     listed,
+    addedKinds: readAddedKinds(options),
+    hasAdmissionPolicy: options.admissionPolicy === true,
+    privilegedNamespaces: options.privilegedNamespaces ?? [],
     granted: grantedRoles(config.access),
     recorded: grantableRecordedRoles(config, cluster, verbs),
     namespaces: options.namespaces ?? null,

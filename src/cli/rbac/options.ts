@@ -1,5 +1,6 @@
 // The types of the options of `countersign rbac`, and of the rights that follow from them.
 
+import type { AddedKind } from "../../kubernetes/added-kinds.ts";
 import type { BotAccount, RbacInput } from "../../kubernetes/rbac.ts";
 import type { OwnRbacInput } from "../../kubernetes/rbac-own.ts";
 import type { VerbRights } from "./verbs.ts";
@@ -11,6 +12,12 @@ export interface RbacOptions {
   readonly namespaces?: readonly string[] | undefined;
   /** Such as `configmaps` and `deployments.apps`. */
   readonly kinds?: readonly string[] | undefined;
+  /** The kinds that `init` has opened, each with its scope, such as `shop/secrets`. */
+  readonly addedKinds?: readonly string[] | undefined;
+  /** Absent: nobody has chosen yet, so `init` may turn it on. */
+  readonly admissionPolicy?: boolean | undefined;
+  /** The namespaces in which the admission policy lets workloads gain privileges. */
+  readonly privilegedNamespaces?: readonly string[] | undefined;
   readonly groups?: readonly string[] | undefined;
   readonly users?: readonly string[] | undefined;
   /** The groups that get standing rights to read. */
@@ -28,6 +35,9 @@ export interface RbacOptions {
 
 export type Rights = Omit<RbacInput & OwnRbacInput, "verbs"> & {
   readonly verbs: readonly VerbRights[];
+  readonly addedKinds: readonly AddedKind[];
+  readonly hasAdmissionPolicy: boolean;
+  readonly privilegedNamespaces: readonly string[];
   readonly readers: readonly string[];
   readonly allVerbs: boolean;
   readonly kubectl: boolean;

@@ -9,8 +9,17 @@ import type { RbacOptions } from "./options.ts";
 
 export const initMarker = "# For the next countersign init: ";
 const rbacMarker = "# For the next countersign rbac: ";
-const listOptions = ["namespaces", "kinds", "groups", "users", "readers"];
-const booleanOptions = ["constrained", "clusterScoped", "standing", "watchSecrets", "watchApps", "allVerbs", "kubectl"];
+const listOptions = ["namespaces", "kinds", "addedKinds", "privilegedNamespaces", "groups", "users", "readers"];
+const booleanOptions = [
+  "constrained",
+  "clusterScoped",
+  "standing",
+  "watchSecrets",
+  "watchApps",
+  "allVerbs",
+  "kubectl",
+  "admissionPolicy",
+];
 
 export interface SavedRbac {
   readonly options: Partial<RbacOptions>;

@@ -7,6 +7,7 @@ import { execVerb } from "../../core/policy/pod-commands.ts";
 import { counted } from "../../core/text/plural.ts";
 import { catalogueRules, endRules, mergeRules, writeRules } from "../../kubernetes/rbac.ts";
 import type { Rule } from "../../kubernetes/rbac-objects.ts";
+import { addedKindLines, admissionLines } from "./admission.ts";
 import { headingLines, isForChart } from "./install.ts";
 import type { Rights } from "./options.ts";
 import { readersLines } from "./readers.ts";
@@ -30,6 +31,8 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
     `Changes${rights.allVerbs ? " (all verbs)" : " that the policy can allow"}: ${writingVerbs.map(({ name }) => name).join(", ") || "none"}.`,
     `Writes: ${writtenResources.length === 0 ? "nothing." : `${writtenResources.join(", ")}. ${writersText(rights, actsAsItself)}`}`,
     `Other kinds: ${listed.length === 0 ? "none. List what apply and delete may work on with --kinds" : `apply, delete and Helm, where the policy allows them, work on ${listed.map(kindText).join(", ")}`}.`,
+    ...addedKindLines(rights),
+    ...admissionLines(config, rights),
     `Secrets: ${secretsText(cluster, rights)}`,
     `Impersonation: ${impersonationText(config, rights, actsAsItself)}${accountRightsText(config, rights)}${reviewsText}`,
     ...secretReaderLines(cluster, rights),
@@ -109,6 +112,7 @@ function secretsText({ impersonation, watchTlsSecrets, secretReader }: ClusterCo
     ...(readers.length === 0 ? [] : [`reads them for ${readers.join(", ")}`]),
     ...(secretReader === undefined ? [] : ["reads them as the Secret reader"]),
     ...(writers.length === 0 ? [] : [`writes them for ${writers.join(", ")}`]),
+    ...(rights.addedKinds.some(({ resource }) => resource === "secrets") ? ["has the rights under “Added kinds”"] : []),
     ...(rights.watchesSecrets
       ? [
           `may list and watch Secrets everywhere: it asks for their metadata ${watchTlsSecrets ? "and for whole TLS Secrets" : "alone"}, and its token could read their data`,

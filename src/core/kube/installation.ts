@@ -24,6 +24,9 @@ export function botObjectName(installation: Installation, part?: string): string
   return `countersign${suffix(".", installation)}${suffix(":", part)}`;
 }
 
+/** The admission policy that limits the bot itself. A suffix could give the name of another installation. */
+export const admissionPolicyName = (installation: Installation): string => `limits.${botObjectName(installation)}`;
+
 /** The value of `app.kubernetes.io/managed-by` on all that `countersign rbac` prints. */
 export const rbacManagerName = (installation: Installation): string => `countersign-rbac${suffix(".", installation)}`;
 

@@ -6,6 +6,8 @@ export const riskKinds = {
   "pod-baseline": "A pod that the baseline level admits and the restricted level does not.",
   "host-path": "A volume from the node's own file system.",
   "host-namespace": "A pod in the node's network, process or IPC namespace.",
+  "privilege-gain":
+    "A workload gets a reason for one of the risks pod-privileged, host-path or host-namespace that it did not have, or may write a host path that it only read. Other code in a pod that has them is no gain.",
   "service-account-power": "A pod under a service account other than default, or with its token mounted explicitly.",
   // Escalation
   "rbac-change": "Roles or bindings change, or what decides rights in their place.",

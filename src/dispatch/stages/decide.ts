@@ -6,9 +6,10 @@ import { retypePart } from "../../core/hint.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Decision, Freeze, Policy, Question } from "../../core/policy/policy.ts";
 import { asDiff } from "../../core/policy/question.ts";
-import { settingChanges } from "../../core/records/plan.ts";
+import { objectChanges, settingChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { noUndoOfVerb, undoIfWorseParam } from "../../core/verbs/undo-if-worse.ts";
+import { explainClosedKinds } from "../decide/closed-kinds.ts";
 import { policyWithFreezes } from "../decide/decide-now.ts";
 import { lacksUndo, unmetUndoRule } from "../decide/demanded-undo.ts";
 import type { Denial } from "../decide/denied.ts";
@@ -129,10 +130,17 @@ function maySeeDryRun(decision: Decision, { policy, question }: Facts): boolean 
   return decision.kind !== "deny" || decidePolicy(policy, asDiff(question)).kind === "allow";
 }
 
-function explainDenial(commandDeps: CommandDeps, planned: Planned, denial: Denial): Promise<Refusal> {
+async function explainDenial(commandDeps: CommandDeps, planned: Planned, denial: Denial): Promise<Refusal> {
   const { command, invoked, plan, commandContext } = planned;
   const { digestKey } = planned.seed;
   const { dryRun, reason } = command.parsed;
+
+  const objects = objectChanges(plan.changes)
+    .filter(({ operation, isHidden }) => operation !== "delete" && isHidden !== true)
+    .map(({ object }) => ({ object, isForbidden: false }));
+  const manifest = { invoked, person: command.person, code: denial.code, objects, otherErrors: denial.reason };
+  const closed = await explainClosedKinds(commandDeps.deps, manifest);
+  if (closed !== null) return closed;
 
   // The title is a part of the dry run, which this person may not see.
   const refusal = refuseDeniedCommand(commandDeps, command, denial, dryRun ? undefined : plan.title);

@@ -2,6 +2,7 @@
 
 import type { Form, Reply } from "../../core/ports/surface.ts";
 import { detailOf, isRefusal } from "../../core/refusal.ts";
+import { explainClosedKinds } from "../decide/closed-kinds.ts";
 import { undoDemanded } from "../decide/demanded-undo.ts";
 import { withPolicyCause } from "../decide/missing-setup.ts";
 import type { CommandDeps } from "../handling.ts";
@@ -22,7 +23,11 @@ export async function answerFailedPlan(commandDeps: CommandDeps, failed: FailedP
   const missing = await askForMissing(failed);
   if (missing !== null) return { kind: "form", form: missing };
 
-  const refused = await refuseChange(commandDeps, command, withPolicyCause(commandDeps.deps, invoked, refusal));
+  const { deps } = commandDeps;
+  const manifest = detailOf(refusal, "manifest-objects");
+  const { person } = command;
+  const closed = manifest && (await explainClosedKinds(deps, { ...manifest, invoked, person, code: refusal.code }));
+  const refused = await refuseChange(commandDeps, command, closed ?? withPolicyCause(deps, invoked, refusal));
   const conflicts = askAboutConflicts(failed);
   return conflicts === null ? refused : { kind: "form", form: conflicts };
 }

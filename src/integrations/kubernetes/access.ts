@@ -85,7 +85,8 @@ function missingPermission(cluster: string, { who, access, reason }: MissingPerm
     `${who.user} may not ${formatAccess(access)}${place} of cluster ${cluster}${roleClause}${reasonClause}.`,
     hint,
   );
-  return role === undefined ? withDetail({ kind: "missing-right", resource: access.resource }, refusal) : refusal;
+  const kind = role === undefined ? "missing-right" : "missing-approved-right";
+  return withDetail({ kind, resource: access.resource }, refusal);
 }
 
 function resourceAttributes(access: Access): Readonly<Record<string, Json>> {

@@ -85,7 +85,9 @@ export function toRefusal(cluster: string, answer: Answer, path: string): Refusa
           "The bot's admin must renew the token or certificate in its kubeconfig, or give its cloud identity access to the cluster.",
         ),
       );
-    case 403:
+    case 403: {
+      const limit = checkAdmissionPolicy(cluster, answer);
+      if (limit !== null) return limit;
       // The bot itself lacks the permission to impersonate this person, or anybody on this resource.
       if (/ cannot impersonate/.test(message)) return impersonationRefusal(cluster, message);
       return withMissingRight(
@@ -96,6 +98,7 @@ export function toRefusal(cluster: string, answer: Answer, path: string): Refusa
           "Ask the cluster's admin for this permission.",
         ),
       );
+    }
     case 404:
       return refuse(
         "no-such-target",
@@ -115,6 +118,19 @@ const botRefusal = (message: string, hint: string): Refusal => ({
   ...refuse("cluster-forbids", message, hint),
   byOthers: true,
 });
+
+/** The messages of the admission policy that limits the bot quote no Secret. */
+function checkAdmissionPolicy(cluster: string, answer: Answer): Refusal | null {
+  const [, name, reason = ""] =
+    /ValidatingAdmissionPolicy '(limits\.countersign[a-z0-9.-]*)' with binding '\1' denied request: (.*)$/.exec(
+      textAt(answer.body, "message"),
+    ) ?? [];
+  if (name === undefined) return null;
+  return botRefusal(
+    `The admission policy ${name} of cluster ${cluster} refuses it. ${visible(reason).slice(0, maxSentence)}`,
+    "No approval changes that. The cluster's admin can make this change with their own account.",
+  );
+}
 
 function impersonationRefusal(cluster: string, message: string): Refusal {
   return botRefusal(

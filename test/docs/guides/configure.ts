@@ -70,7 +70,7 @@ function newDraft(): Draft {
     secrets: new Map(),
     otherFiles: new Map(),
     addedClusters: new Map(),
-    addedKinds: new Map(),
+    rbacAdditions: new Map(),
     knownClusters: new Map(),
     buildsImage: false,
     isRotation: false,

@@ -33,7 +33,8 @@
 {{- $binds := false }}
 {{- range include "countersign.rbacObjects" . | fromJsonArray }}
   {{- range .rules }}
-    {{- if has "bind" (.verbs | default list) }}{{ $binds = true }}{{ end }}
+    {{- /* Grants bind roles by name. The right to bind any Role is for manifests. */}}
+    {{- if and (has "bind" (.verbs | default list)) (or .resourceNames (ne (toString .resources) "[roles]")) }}{{ $binds = true }}{{ end }}
     {{- if has "create" (.verbs | default list) }}{{ $created = concat $created (.resources | default list) }}{{ end }}
   {{- end }}
 {{- end }}

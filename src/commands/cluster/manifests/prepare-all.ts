@@ -5,6 +5,7 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument, Manifests } from "../../../core/ports/manifests.ts";
 import { detailOf, isRefusal, type Refusal, withDetail, withoutDetail } from "../../../core/refusal.ts";
 import { type ApplyOptions, type ConflictingDocument, type PreparedDocument, prepareDocument } from "./apply-object.ts";
+import { withApprovedReads, withManifestObjects } from "./closed-kinds.ts";
 import { conflictRefusal } from "./conflicts.ts";
 
 /** Each document takes a few calls. More at once would only wait in the API server's queue. */
@@ -30,13 +31,20 @@ export async function prepareAll(
 ): Promise<readonly PreparedDocument[] | Refusal> {
   const results = await mapConcurrently(manifest.documents, concurrency, async (document) => ({
     document,
-    prepared: await prepareDocument(cluster, document, options),
+    prepared: await prepareDocument(withApprovedReads(cluster), document, options),
   }));
   const errors = results.flatMap(({ document, prepared }) =>
     isRefusal(prepared) ? [{ document, refusal: prepared }] : [],
   );
   // Report errors first. Ask about field conflicts only when the rest is valid.
-  if (errors.length > 0) return combinedRefusal(cluster, errors, manifest);
+  if (errors.length > 0) {
+    const combine = (some: readonly DocumentError[]): Promise<Refusal> => combinedRefusal(cluster, some, manifest);
+    return withManifestObjects(cluster, await combine(errors), {
+      attempts: results,
+      namespace: options.namespace,
+      combine,
+    });
+  }
   const all = results.map(({ prepared }) => prepared);
   const conflicting = all.filter((entry): entry is ConflictingDocument => "conflicts" in entry);
   if (conflicting.length > 0) return conflictRefusal(cluster, conflicting);

@@ -6,13 +6,13 @@ import type { V1Container, V1PodSecurityContext, V1PodSpec, V1SecurityContext } 
 import { at, isJsonObject, type Kube, listAt, mapAt, textAt } from "../fields.ts";
 import { type Container, containersOf, hostNamespaceFields, type PodSpec } from "./pod-spec.ts";
 
-const allowedCapabilities = new Set(
+export const allowedCapabilities = new Set(
   "AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT".split(
     " ",
   ),
 );
-const seLinuxTypes = new Set(["", "container_t", "container_init_t", "container_kvm_t", "container_engine_t"]);
-const safeSysctls = new Set([
+export const seLinuxTypes = new Set(["", "container_t", "container_init_t", "container_kvm_t", "container_engine_t"]);
+export const safeSysctls = new Set([
   "kernel.shm_rmid_forced",
   "net.ipv4.ip_local_port_range",
   "net.ipv4.ip_unprivileged_port_start",
@@ -98,8 +98,11 @@ function contextViolations(
   return violations;
 }
 
-const appArmorKey = "container.apparmor.security.beta.kubernetes.io/";
-const seccompKeys = ["seccomp.security.alpha.kubernetes.io/pod", "container.seccomp.security.alpha.kubernetes.io/"];
+export const appArmorKey = "container.apparmor.security.beta.kubernetes.io/";
+export const seccompKeys = [
+  "seccomp.security.alpha.kubernetes.io/pod",
+  "container.seccomp.security.alpha.kubernetes.io/",
+];
 
 /** Settings of older versions, which old clusters still honour. */
 function annotationViolations({ annotations }: PodSpec): readonly string[] {

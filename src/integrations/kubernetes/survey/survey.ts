@@ -1,7 +1,9 @@
 // Reads what `init` needs to know of a cluster: which one it is, the caller's name, and what is installed. Changes nothing.
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { isRefusal } from "../../../core/refusal.ts";
+import type { Kind } from "../../../core/kube/kube.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { canI } from "../access.ts";
+import { Discovery } from "../discovery.ts";
 import { readOwnName } from "../inspect.ts";
 import { type Fingerprint, readFingerprint } from "./fingerprint.ts";
 import { metadataOnly, type Reader, type Visit, visitCluster } from "./visit.ts";
@@ -24,6 +26,8 @@ export interface Survey extends Caller {
   readonly nodeLabels: readonly JsonObject[] | null;
   /** Only their metadata. */
   readonly storageClasses: readonly Json[] | null;
+  /** Only their metadata. */
+  readonly namespaces: readonly Json[] | null;
   readonly clusterRoleBindings: readonly Json[] | null;
   /** The namespaces that have a Deployment called countersign. */
   readonly botNamespaces: readonly string[] | null;
@@ -34,6 +38,10 @@ export const askCaller = (visit: Visit): Promise<Caller> => visitCluster(visit, 
 
 export const surveyCluster = (visit: Visit): Promise<Survey> => visitCluster(visit, readSurvey);
 
+/** The kinds that the cluster serves. Throws like `surveyCluster`. */
+export const surveyKinds = (visit: Visit): Promise<readonly Kind[] | Refusal> =>
+  visitCluster(visit, ({ api }) => new Discovery(api, visit.clock).kinds());
+
 async function readCaller(reader: Reader): Promise<Caller> {
   const [user, fingerprint] = await Promise.all([readOwnName(reader.api), readFingerprint(reader)]);
   return { user, fingerprint };
@@ -41,7 +49,7 @@ async function readCaller(reader: Reader): Promise<Caller> {
 
 async function readSurvey(reader: Reader): Promise<Survey> {
   const { api, apis, get, list } = reader;
-  const [caller, version, impersonates, argo, services, nodes, storageClasses, clusterRoleBindings, bots] =
+  const [caller, version, impersonates, argo, services, nodes, storageClasses, clusterRoleBindings, bots, namespaces] =
     await Promise.all([
       readCaller(reader),
       get("/version"),
@@ -52,6 +60,7 @@ async function readSurvey(reader: Reader): Promise<Survey> {
       list("/apis/storage.k8s.io/v1/storageclasses", metadataOnly),
       list("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"),
       list("/apis/apps/v1/deployments", { ...metadataOnly, query: { fieldSelector: "metadata.name=countersign" } }),
+      list("/api/v1/namespaces", metadataOnly),
     ]);
   return {
     ...caller,
@@ -62,6 +71,7 @@ async function readSurvey(reader: Reader): Promise<Survey> {
     services,
     nodeLabels: nodes?.map((node) => mapAt(node, "metadata", "labels")) ?? null,
     storageClasses,
+    namespaces,
     clusterRoleBindings,
     botNamespaces: bots?.map((deployment) => textAt(deployment, "metadata", "namespace")) ?? null,
   };

@@ -1,0 +1,99 @@
+// Builds one refusal for all kinds of a manifest that the policy or the bot's RBAC has closed, with the command that opens them.
+
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { toQuestion } from "../../approvals/policy/question.ts";
+import { objectPlace } from "../../changes/object-places.ts";
+import { resourceName } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { Place, Policy } from "../../core/policy/policy.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
+import type { ManifestObject } from "../../core/refusal-details.ts";
+import { formatList } from "../../core/text/format-list.ts";
+import type { Deps } from "../deps.ts";
+import { baseQuestion } from "../plan/question.ts";
+import type { Invoked } from "../resolve/invoke-again.ts";
+import { type Denial, refuseDenied } from "./denied.ts";
+
+interface RefusedManifest {
+  readonly invoked: Invoked;
+  readonly person: Person;
+  readonly code: RefusalCode;
+  /** The objects that would change. */
+  readonly objects: readonly ManifestObject[];
+  /** What else is wrong with the manifest, or "". */
+  readonly otherErrors: string;
+}
+
+interface JudgedObject extends ManifestObject {
+  readonly denial: Denial | null;
+  /** Opening its kind would let it pass. */
+  readonly isClosed: boolean;
+}
+
+/** Returns null if the refusal has other causes. */
+export async function explainClosedKinds(
+  deps: Pick<Deps, "clusters" | "policy" | "clock">,
+  { invoked, person, code, objects, otherErrors }: RefusedManifest,
+): Promise<Refusal | null> {
+  const cluster = deps.clusters.get(objects[0]?.object.cluster ?? "");
+  // The cluster's admin chooses the rights of a runbook's account.
+  if (invoked.action.name !== "apply" || cluster === null || person.runsAs !== undefined) return null;
+
+  const policy = deps.policy();
+  const base = baseQuestion(invoked, { person, now: deps.clock.now(), dryRun: false });
+  const denialAt = (place: Place): Denial | null => {
+    const decision = decidePolicy(policy, toQuestion({ ...base, beneficiary: null, places: [place], risks: [] }));
+    return decision.kind === "deny" && ["no-rule", "denied-by-policy"].includes(decision.code) ? decision : null;
+  };
+  const judged = objects.map((object) => judge(object, { policy, cluster, denialAt }));
+  const closed = judged.filter(({ isClosed }) => isClosed);
+  if (closed.length === 0) {
+    // Asking for the right would not help.
+    const denial = judged.find(({ isForbidden, denial }) => isForbidden && denial?.code === "denied-by-policy")?.denial;
+    return denial ? refuseDenied(denial, { verb: "apply" }) : null;
+  }
+
+  const kinds = [...new Set(closed.map(({ object }) => resourceName(object)))];
+  const reasonsOf = (some: readonly JudgedObject[]): string[] => some.flatMap(({ denial }) => denial?.reason ?? []);
+  const others = [...new Set([...reasonsOf(judged), otherErrors])].filter((line) => !reasonsOf(closed).includes(line));
+  const message = `The manifest has kinds that are closed in ${cluster.info.name}: ${formatList(kinds, kinds.length)}.`;
+  const words = [...kinds, ...(await namespacesFlag(cluster, closed))];
+  if (deps.clusters.all().length > 1) words.push("--clusters", cluster.info.name);
+  return refuse(
+    code,
+    [message, ...others].join("\n").trim(),
+    `Leave them out, or ask the bot's admin to run \`countersign init --add kind ${words.join(" ")}\` and the steps that it prints.`,
+  );
+}
+
+interface Judge {
+  readonly policy: Policy;
+  readonly cluster: Cluster;
+  readonly denialAt: (place: Place) => Denial | null;
+}
+
+/** The policy closes a kind if the person may apply a Deployment in its place. A rule that denies the kind is a choice. */
+function judge(entry: ManifestObject, { policy, cluster, denialAt }: Judge): JudgedObject {
+  const place = { ...objectPlace({ ...entry.object, uid: "" }), environment: cluster.info.environment, labels: {} };
+  const denial = denialAt(place);
+  if (denial === null) return { ...entry, denial, isClosed: entry.isForbidden };
+
+  const match = policy.rules.find(({ name }) => name === denial.rule)?.match;
+  const isChoice = match !== undefined && (match.kinds.length > 0 || match.if !== undefined && /\bkind\b/.test(match.if.expression));
+  const workload = { ...place, kind: "deployment.apps", namespace: place.namespace ?? "default" };
+  return { ...entry, denial, isClosed: !isChoice && denialAt(workload) === null };
+}
+
+/** The narrowest rights are bound in the objects' namespaces, which must exist for that. */
+async function namespacesFlag(cluster: Cluster, closed: readonly ManifestObject[]): Promise<readonly string[]> {
+  const existing = await cluster.namespaces();
+  if (isRefusal(existing)) return [];
+
+  const used = closed.flatMap(({ object }) => object.namespace ?? []);
+  const written = closed.flatMap(({ object }) => (resourceName(object) === "namespaces" ? object.name : []));
+  const namespaces = [...new Set([...used, ...written.filter((name) => existing.includes(name))])];
+  const canBind = namespaces.length > 0 && namespaces.every((namespace) => existing.includes(namespace));
+  return canBind ? ["--namespaces", namespaces.join()] : [];
+}
