@@ -104,6 +104,8 @@ interface InitEnvOptions {
   readonly oneAddress?: boolean;
   /** No answer names its FlowSchema. */
   readonly stripsHeaders?: boolean;
+  /** What the clusters report, such as `v1.29.9`. */
+  readonly version?: string;
 }
 
 /** Leaves out the admission policy, which only a real API server evaluates. */

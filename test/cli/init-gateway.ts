@@ -10,7 +10,7 @@ import type { SampleCluster } from "../../demo/cluster/cluster.ts";
 export async function startGateway(
   t: TestContext,
   pick: (token: string) => SampleCluster,
-  { stripsHeaders = false }: { readonly stripsHeaders?: boolean },
+  { stripsHeaders = false, version }: { readonly stripsHeaders?: boolean; readonly version?: string },
 ): Promise<string> {
   const server = createServer((incoming, outgoing) => {
     const { url = "", method, headers } = incoming;
@@ -22,6 +22,11 @@ export async function startGateway(
     if (isAdmin && url.includes("/flowschemas")) {
       outgoing.setHeader("content-type", "application/json");
       outgoing.end(JSON.stringify({ items: [exempt, usual].map((uid) => ({ metadata: { uid } })) }));
+      return;
+    }
+    if (version !== undefined && url === "/version") {
+      outgoing.setHeader("content-type", "application/json");
+      outgoing.end(JSON.stringify({ gitVersion: version }));
       return;
     }
     const passed = request(`${cluster.url}${url}`, { method, headers, agent: false }, (answer) =>

@@ -12,6 +12,7 @@ export const filesOnOldest: readonly string[] = [
   "test/scenarios/grants.real.ts",
   "test/scenarios/impersonated.real.ts",
   "test/scenarios/enforced.real.ts",
+  "test/scenarios/admission-policy.real.ts",
   "test/scenarios/init.real.ts",
   "test/deploy/init-chart.real.ts",
   "test/deploy/chart.real.ts",

@@ -73,6 +73,7 @@ export const slowFiles: readonly string[] = [
   "test/cli/init-add.test.ts",
   "test/cli/init-clusters.test.ts",
   "test/cli/init-jobs.test.ts",
+  "test/cli/init-kinds.test.ts",
   "test/cli/init-steps.test.ts",
   "test/cli/init-web.test.ts",
   "test/cli/init.test.ts",

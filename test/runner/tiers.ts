@@ -30,6 +30,7 @@ export const tiers: Readonly<Record<string, Tier>> = {
       "test/deploy/documented.real.ts",
       "test/deploy/init-chart.real.ts",
       "test/forecast/judge/controllers.real.ts",
+      "test/scenarios/admission-policy.real.ts",
       "test/scenarios/argo-hub.real.ts",
       "test/scenarios/day-two.real.ts",
       "test/scenarios/everyday-git.real.ts",

@@ -36,7 +36,7 @@ const mainJobs = choices.map(({ value }) => value);
 
 const resourceNames = jobResources.map((resource) => resource.split(".")[0]).join(", ");
 const rights: Readonly<Record<Job, string>> = {
-  apply: `create and patch ${resourceNames}; and the further kinds of an app, named below`,
+  apply: `create and patch ${resourceNames}; when first set up, also accounts, claims, network policies, new namespaces and Secrets`,
   delete: `delete and patch ${resourceNames}; with Argo CD, Flux or Helm also create them`,
   grant: "create RoleBindings to the role view or to rights that it has; in each cluster, delete any RoleBinding",
   exec: "run any command in any pod, and so read its Secrets",

@@ -60,9 +60,11 @@ export function addKindRights(
   cluster: string,
   { kinds, namespaces }: WantedKinds,
 ): void {
+  const covered = savedRbacOptions(draft, cluster).namespaces;
+  const ofApps = appNamespaces(draft, cluster).filter((namespace) => covered?.includes(namespace) !== false);
   const added = kinds.flatMap(({ resource, isNamespaced }): readonly AddedKind[] => {
     const everywhere = isNamespaced ? "*" : "";
-    const named = namespaces ?? (resource === "secrets" ? appNamespaces(draft, cluster) : []);
+    const named = namespaces ?? (resource === "secrets" ? ofApps : []);
     const toKinds = (scopes: readonly string[]) => scopes.map((scope) => ({ resource, scope }));
     if (createOnlyResources.includes(resource)) return toKinds([everywhere, ...named]);
     return toKinds(isNamespaced && namespaces !== null ? namespaces : [everywhere]);

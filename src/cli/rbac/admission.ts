@@ -13,12 +13,14 @@ import { protectedNamespaces } from "../bot-namespace.ts";
 import type { RbacOptions, Rights } from "./options.ts";
 import { kindText } from "./verbs.ts";
 
-/** Whoever may create Secrets could get any account's token, unless the admission policy refuses that. */
-export function readAddedKinds({ addedKinds = [], admissionPolicy }: Partial<RbacOptions>): readonly AddedKind[] {
+/** Leaves out the saved kinds that the other options close. */
+export function readAddedKinds({ addedKinds = [], admissionPolicy, namespaces }: RbacOptions): readonly AddedKind[] {
   return addedKinds.flatMap((text) => {
     const kind = parseAddedKind(text);
     if (kind === null)
       throw new UsageError(`--added-kinds “${text}” is not SCOPE/RESOURCE. Example: */serviceaccounts,shop/secrets`);
+    if (isInOneNamespace(kind) && namespaces?.includes(kind.scope) === false) return [];
+    // Whoever may create Secrets could get any account's token, unless the admission policy refuses that.
     return kind.resource === "secrets" && admissionPolicy !== true ? [] : [kind];
   });
 }

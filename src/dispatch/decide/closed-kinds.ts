@@ -81,7 +81,8 @@ function judge(entry: ManifestObject, { policy, cluster, denialAt }: Judge): Jud
   if (denial === null) return { ...entry, denial, isClosed: entry.isForbidden };
 
   const match = policy.rules.find(({ name }) => name === denial.rule)?.match;
-  const isChoice = match !== undefined && (match.kinds.length > 0 || match.if !== undefined && /\bkind\b/.test(match.if.expression));
+  const isChoice =
+    match !== undefined && (match.kinds.length > 0 || (match.if !== undefined && /\bkind\b/.test(match.if.expression)));
   const workload = { ...place, kind: "deployment.apps", namespace: place.namespace ?? "default" };
   return { ...entry, denial, isClosed: !isChoice && denialAt(workload) === null };
 }

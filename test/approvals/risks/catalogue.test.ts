@@ -117,7 +117,7 @@ describe("pods that are written in a controller's own words are judged as pods",
       const found = kindsOf(null, object(type, spec));
       assert.deepEqual(
         found.filter((kind) => !["runs-code", "not-classified"].includes(kind)),
-        kinds,
+        kinds.includes("pod-privileged") ? [...kinds, "privilege-gain"].sort() : kinds,
       );
       assert.ok(
         !kindsOf(object(type, { ...spec, other: 1 }), object(type, { ...spec, other: 2 })).includes("pod-privileged"),

@@ -306,6 +306,6 @@ describe("exposure and secrets", () => {
     const levels = riskFactsOf([change(null, deployment(podSpec({ hostPID: true }, { image: "a:1" })))]).map(
       (fact) => fact.level,
     );
-    assert.deepEqual(levels, ["high", "high", "low"]);
+    assert.deepEqual(levels, ["high", "high", "medium", "low"]);
   });
 });

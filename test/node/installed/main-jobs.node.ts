@@ -24,12 +24,12 @@ test("the four main jobs after init", async (t) => {
 
   await t.test("a kind that is not set up is named, and a Job is only called created", async () => {
     const apply = "@countersign apply because we need it < more.yaml";
-    for (const kind of ["Secret", "ServiceAccount"]) {
+    for (const kind of ["LimitRange", "ResourceQuota"]) {
       const answer = await say(
         `ana: ${apply}`,
         `{ apiVersion: v1, kind: ${kind}, metadata: { name: a, namespace: shop } }`,
       );
-      assert.match(answer, new RegExp(`lets nobody apply ${kind}s.*Leave them out`, "is"));
+      assert.match(answer, new RegExp(`closed in production: ${kind}s.*init --add kind ${kind}s`, "is"));
     }
     const job = await run(`kubectl -n default create job fails --image ${busybox} --dry-run=client -o yaml -- false`);
     assert.match(await change(apply, job), /is created. The bot does not check how it runs/);
