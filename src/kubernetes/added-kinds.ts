@@ -22,6 +22,8 @@ export const isInOneNamespace = ({ scope }: AddedKind): boolean => scope !== "*"
 
 export const roleResource = "roles.rbac.authorization.k8s.io";
 export const roleBindingResource = "rolebindings.rbac.authorization.k8s.io";
+export const clusterRoleResource = "clusterroles.rbac.authorization.k8s.io";
+export const clusterRoleBindingResource = "clusterrolebindings.rbac.authorization.k8s.io";
 const definitions = "customresourcedefinitions.apiextensions.k8s.io";
 
 /** Deleting one of these deletes data. */
@@ -44,8 +46,8 @@ export const comparedResources: Readonly<Record<"namespaced" | "cluster", readon
     "storageclasses.storage.k8s.io",
     "ingressclasses.networking.k8s.io",
     "priorityclasses.scheduling.k8s.io",
-    "clusterroles.rbac.authorization.k8s.io",
-    "clusterrolebindings.rbac.authorization.k8s.io",
+    clusterRoleResource,
+    clusterRoleBindingResource,
     "mutatingwebhookconfigurations.admissionregistration.k8s.io",
     "validatingwebhookconfigurations.admissionregistration.k8s.io",
     definitions,
@@ -76,8 +78,8 @@ const thiefGains: Readonly<Record<string, string>> = {
   secrets: "create Secrets",
   [roleResource]: `put any right into a Role, and give it to whoever is bound to that Role, ${aroundPolicy}`,
   [roleBindingResource]: `give anybody any Role or the bot's own rights for good, ${aroundPolicy}`,
-  "clusterroles.rbac.authorization.k8s.io": `add the bot's own rights to any ClusterRole or empty it, ${aroundPolicy}`,
-  "clusterrolebindings.rbac.authorization.k8s.io": `give anybody the bot's own rights for good, ${aroundPolicy}`,
+  [clusterRoleResource]: `add the bot's own rights to any ClusterRole or empty it, ${aroundPolicy}`,
+  [clusterRoleBindingResource]: `give anybody the bot's own rights for good, ${aroundPolicy}`,
   persistentvolumes: `mount any path of a node through a volume, ${aroundPolicy}`,
   [definitions]: "change or break every custom kind",
   "mutatingwebhookconfigurations.admissionregistration.k8s.io": "read and alter all that is written to the cluster",

@@ -6,6 +6,8 @@ import { botObjectName } from "../core/kube/installation.ts";
 import {
   type AddedKind,
   addedVerbs,
+  clusterRoleBindingResource,
+  clusterRoleResource,
   comparedResources,
   isInOneNamespace,
   roleBindingResource,
@@ -47,7 +49,7 @@ export function addedKindObjects(input: AddedKindsInput, mode: "own" | "imperson
     const bot = {
       name: botObjectName(input.installation),
       subject: botSubject(input.bot),
-      rules: mode === "own" ? mergeRules(all) : onBehalfRules(all),
+      rules: mergeRules([...(mode === "own" ? all : onBehalfRules(all)), ...bindingLists(part)]),
     };
     const groups = (mode === "own" || input.standing ? [] : writers).map(([role, wanted]) => {
       const name = approvedGroup(role, input.installation);
@@ -94,6 +96,15 @@ function partRules({ kinds, compared }: Part, wanted: readonly string[]): readon
     ...(applies && has(roleResource) ? [toRule(roleResource, ["escalate"])] : []),
     ...(applies && has(roleBindingResource) ? [toRule(roleResource, ["bind"])] : []),
   ];
+}
+
+/** Before it changes a role, the bot looks whether that role is bound to itself. */
+function bindingLists({ kinds }: Part): readonly Rule[] {
+  const listed = kinds.flatMap(({ resource }) => {
+    if (resource === clusterRoleResource) return [clusterRoleResource, clusterRoleBindingResource, roleBindingResource];
+    return resource === roleResource ? [roleBindingResource] : [];
+  });
+  return listed.map((resource) => toRule(resource, ["list"]));
 }
 
 function toRule(kind: string, verbs: readonly string[]): Rule {
