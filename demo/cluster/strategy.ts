@@ -85,12 +85,41 @@ export function admit(kind: Kind, object: KubeObject, clusterIp: () => string): 
   spec.serviceAccount ??= spec.serviceAccountName;
   spec.preemptionPolicy ??= "PreemptLowerPriority";
   spec.priority ??= 0;
+  tolerateLostNodes(spec);
+  // A real server does this for the pods of controllers too. Here they stay short to read.
+  if (object.metadata.ownerReferences === undefined) mountToken(spec, object.metadata.uid ?? "");
+}
+
+/** Also on each update (plugin/pkg/admission/defaulttolerationseconds). */
+function tolerateLostNodes(spec: JsonObject): void {
   const own = asObjects(spec.tolerations);
   const missing = ["not-ready", "unreachable"]
     .map((name) => `node.kubernetes.io/${name}`)
     .filter((key) => !own.some((one) => one.key === key || (one.key === undefined && one.operator === "Exists")))
     .map((key) => ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: 300 }));
   spec.tolerations = [...own, ...missing];
+}
+
+const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+/** The volume has another name in each pod, and in each dry run (plugin/pkg/admission/serviceaccount). */
+function mountToken(spec: JsonObject, uid: string): void {
+  const lacking = [...asObjects(spec.initContainers), ...asObjects(spec.containers)].filter(
+    (container) => !asObjects(container.volumeMounts).some(({ mountPath }) => mountPath === TOKEN_PATH),
+  );
+  if (spec.automountServiceAccountToken === false || lacking.length === 0) return;
+
+  const name = `kube-api-access-${uid.slice(0, 5)}`;
+  const mount = { name, readOnly: true, mountPath: TOKEN_PATH };
+  for (const container of lacking) container.volumeMounts = [...asList(container.volumeMounts), mount];
+
+  const fieldRef = { apiVersion: "v1", fieldPath: "metadata.namespace" };
+  const sources = [
+    { serviceAccountToken: { expirationSeconds: 3607, path: "token" } },
+    { configMap: { name: "kube-root-ca.crt", items: [{ key: "ca.crt", path: "ca.crt" }] } },
+    { downwardAPI: { items: [{ path: "namespace", fieldRef }] } },
+  ];
+  spec.volumes = [...asList(spec.volumes), { name, projected: { defaultMode: 420, sources } }];
 }
 
 function addressService(spec: JsonObject, clusterIp: () => string): void {
@@ -124,6 +153,7 @@ export function prepareForUpdate(kind: Kind, current: KubeObject, next: KubeObje
   else if (hasStatus(kind)) keep(current, next, "status");
   if (kind.storedAs === "/pods" && subresource !== "ephemeralcontainers")
     keep(asObject(current.spec), ensureObject(next, "spec"), "ephemeralContainers");
+  if (kind.storedAs === "/pods" && subresource === "") tolerateLostNodes(ensureObject(next, "spec"));
   if (!countsGenerations(kind)) return;
   next.metadata.generation = current.metadata.generation ?? 1;
   if (subresource === "status") return;

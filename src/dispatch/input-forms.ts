@@ -108,7 +108,7 @@ export function conflictForm(
         name: "conflicts",
         label: "These fields",
         kind: "choice",
-        hint: "Leave them as they are now, or take them over: approvers see that",
+        hint: "Leave them as they are now, or take them over and remove what others added: approvers see that",
         choices: ["leave them as they are", "take them over"],
       },
       { ...reasonField, initial: reason ?? "" },

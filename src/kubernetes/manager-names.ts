@@ -30,6 +30,9 @@ const controllers = [
 export const isControllerManager = (manager: string): boolean =>
   appKindOfManager(manager) !== null || controllers.some((pattern) => pattern.test(manager));
 
+/** Kubebuilder calls each operator's program `manager`. `pod_nanny` is Kubernetes' addon-resizer. */
+export const isOperatorManager = (manager: string): boolean => /operator|^manager$|^pod_nanny$/i.test(manager);
+
 /** A tool that people use by hand. Browsers and Lens give the first word of their user agent. */
 export const isInteractiveManager = (manager: string): boolean =>
   /^(kubectl|k9s|oc|dashboard|headlamp|lens|node-fetch|mozilla|curl|GoogleCloudConsole)\b/i.test(manager);

@@ -125,6 +125,7 @@ const DEFAULTS: Readonly<Record<string, (object: JsonObject, spec: JsonObject) =
     put(spec, "replicas", 1);
     put(spec, "revisionHistoryLimit", 10);
     put(spec, "progressDeadlineSeconds", 600);
+    if (spec.paused === false) delete spec.paused;
     rollingUpdate(ensureObject(spec, "strategy"), { maxSurge: "25%", maxUnavailable: "25%" });
   },
   "apps/replicasets": (object, spec) => {

@@ -54,6 +54,10 @@ function containerErrors(container: JsonObject, where: string): readonly FieldEr
         wrongValue(`${where}.ports[${index}].containerPort`, number, "must be between 1 and 65535, inclusive"),
       );
   });
+  asObjects(container.env).forEach((variable, index) => {
+    if (asString(variable.value) !== "" && variable.valueFrom !== undefined)
+      errors.push(wrongValue(`${where}.env[${index}].valueFrom`, "", "may not be specified when `value` is not empty"));
+  });
   return [...errors, ...resourceErrors(asObject(container.resources), `${where}.resources`)];
 }
 

@@ -37,6 +37,13 @@ function workload(object: KubeObject): readonly FieldError[] {
   const matches = selector !== undefined && matchesSelector(selector, labels);
   if (!matches)
     errors.push(wrongValue("spec.template.metadata.labels", labels, "`selector` does not match template `labels`"));
+  const strategy = at(object, "spec", "strategy");
+  if (at(strategy, "type") === "Recreate" && at(strategy, "rollingUpdate") !== undefined)
+    errors.push({
+      reason: "FieldValueForbidden",
+      field: "spec.strategy.rollingUpdate",
+      message: "Forbidden: may not be specified when strategy `type` is 'Recreate'",
+    });
   return [
     ...negative(object, "spec", "replicas"),
     ...errors,

@@ -54,7 +54,7 @@ export async function generateObject(line: ToolLine, terminal: Terminal): Promis
   const type = form === "tls" ? "kubernetes.io/tls" : (lastValue(line, "type") ?? "Opaque");
   const content = isSecret ? { kind: "Secret", type, data: encode(entries, "base64") } : configMapContent(entries);
   const manifest = JSON.stringify({ apiVersion: "v1", metadata: { name }, ...content }, null, 2);
-  const note = `${createNote} Keys that the bot applied before, and that this line lacks, are removed.`;
+  const note = `${createNote} Keys that this line lacks may be removed: the card shows which.`;
   return { words: ["apply", ...otherFlags(line, ...own)], manifest, notes: [note] };
 }
 

@@ -12,6 +12,7 @@ import { document, flag, onOff, parsedFlag } from "../../core/verbs/params.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { applyChange, type ConflictMode, conflictModes, type PreparedDocument } from "./manifests/apply-object.ts";
+import { fieldRemarks } from "./manifests/field-remarks.ts";
 import { applyGoals } from "./manifests/goals.ts";
 import { checkNoKeptFinalizers } from "./manifests/kept-finalizers.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
@@ -33,7 +34,7 @@ interface Facts {
 
 const conflictsParam = {
   usage: "take|leave",
-  summary: "fields that others changed: take them over (approvers see it), or leave them as they are",
+  summary: "fields that others changed: take them over and remove those not in the manifest, or leave them as they are",
 };
 
 function readConflicts(text: string): ConflictMode | Refusal {
@@ -64,7 +65,7 @@ export const apply = defineChange({
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     namespace: flag({ usage: "NAMESPACE", summary: "for objects without a namespace" }),
     conflicts: parsedFlag(conflictsParam, readConflicts),
-    forceConflicts: onOff("the same as --conflicts take"),
+    forceConflicts: onOff("take over the fields that the manifest sets, and remove no other fields of others"),
   },
   needs: ["clusters", "manifests"],
   observe: async ({ clusters, manifests }, args): Promise<Facts | Refusal> => {
@@ -76,7 +77,7 @@ export const apply = defineChange({
     if (duplicate !== null) return duplicate;
     const stages = await splitStages(cluster, documents, args.namespace ?? null);
     if (isRefusal(stages)) return stages;
-    const conflicts = args.conflicts ?? (args.forceConflicts ? "take" : "ask");
+    const conflicts = args.conflicts ?? (args.forceConflicts ? "force" : "ask");
     const options = { conflicts, namespace: args.namespace ?? null };
     const parsedManifest = { manifests, text: args.manifest, documents: stages.now };
     const objects = await prepareAll(cluster, parsedManifest, options);
@@ -95,12 +96,16 @@ export const apply = defineChange({
   decide: ({ cluster, objects, readAs, later, laterCount, hide }, args): Draft | Refusal => {
     const changed = objects.filter((object) => !object.unchanged);
     const kept = objects.flatMap((object) => checkNoKeptFinalizers(object) ?? []);
-    if (changed.length === 0) return kept[0] ?? refuseUnchanged(cluster, objects.length, laterCount);
+    const remarks = objects.map(fieldRemarks);
+    const differences = hide(remarks.flatMap((part) => part.highlights));
+    if (changed.length === 0) return kept[0] ?? refuseUnchanged(cluster, objects.length, laterCount, differences);
+    const highlights = [...kept.map(({ message }) => message), ...differences];
     const changes: ObjectChange[] = changed.map(applyChange);
     const unchangedCount = objects.length - changed.length;
     const verification = changed.map(applyGoals);
     const notes = [
       ...readAs,
+      ...hide(remarks.flatMap((part) => part.notes)),
       ...verification.flatMap((part) => part.notes),
       ...(unchangedCount > 0 ? [`Unchanged: ${unchangedCount} of ${objects.length} objects.`] : []),
       ...(later === null
@@ -114,9 +119,9 @@ export const apply = defineChange({
       changes,
       goals: verification.flatMap((part) => part.goals),
       undo: applyUndo(changed, hide),
-      risks: changed.flatMap(applyRisks),
+      risks: [...changed.flatMap(applyRisks), ...remarks.flatMap((part) => part.risks)],
       notes,
-      ...(kept.length > 0 && { highlights: kept.map(({ message }) => message) }),
+      ...(highlights.length > 0 && { highlights }),
       followUp:
         later === null
           ? null
@@ -134,7 +139,7 @@ export const apply = defineChange({
   },
 });
 
-function refuseUnchanged(cluster: string, count: number, laterCount: number): Refusal {
+function refuseUnchanged(cluster: string, count: number, laterCount: number, differences: readonly string[]): Refusal {
   if (laterCount > 0) {
     return refuse(
       "no-such-kind",
@@ -143,7 +148,8 @@ function refuseUnchanged(cluster: string, count: number, laterCount: number): Re
     );
   }
   const message = count === 1 ? "The object is" : `All ${count} objects are`;
-  return refuse("already-so", `Nothing to change: ${message} already like this on ${cluster}.`, "");
+  const lines = [`Nothing to change: ${message} already like this on ${cluster}.`, ...differences];
+  return refuse("already-so", lines.join("\n"), "");
 }
 
 function applyRisks(prepared: PreparedDocument): readonly RiskFact[] {

@@ -8,11 +8,13 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { counted, plural } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { document, flag, type Target } from "../../core/verbs/params.ts";
+import { withoutAllocated } from "../../kubernetes/allocated.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { withZeros } from "../../kubernetes/omitted-zeros.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
 import { locateDocument } from "./manifests/apply-object.ts";
+import { fieldRemarks } from "./manifests/field-remarks.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
 import { splitStages } from "./manifests/stages.ts";
 import { yamlCoercionNotes } from "./rights/read-as.ts";
@@ -20,6 +22,8 @@ import { yamlCoercionNotes } from "./rights/read-as.ts";
 interface Facts {
   readonly diffs: readonly ObjectDiff[];
   readonly readAs: readonly string[];
+  /** What the card of an `apply` would say about fields. */
+  readonly remarks: readonly string[];
   /** The number of documents that can't be compared yet, because they need what the others create. */
   readonly laterCount: number;
 }
@@ -56,22 +60,25 @@ export const diff = defineRead({
     if (isRefusal(stages)) return stages;
     const parsedManifest = { manifests, text: args.manifest, documents: stages.now };
     const preparedDocuments = await prepareAll(cluster, parsedManifest, {
-      conflicts: "take",
+      conflicts: "force",
       namespace: args.namespace ?? null,
     });
     if (isRefusal(preparedDocuments)) return preparedDocuments;
     // Values are hidden last, when every secret value is known.
-    const shown = cluster.hide(preparedDocuments.flatMap(({ live, after }) => [live, after].map(normalizeOrNull)));
+    const sides = preparedDocuments.flatMap(({ live, after, body }) => [live, withoutAllocated(after, [body, live])]);
+    const shown = cluster.hide(sides.map(normalizeOrNull));
     const diffs: ObjectDiff[] = [];
     for (const [index, prepared] of preparedDocuments.entries()) {
       const name = fullName(prepared.ref);
       const { before, after } = withZeros({ before: shown[2 * index] ?? null, after: shown[2 * index + 1] ?? null });
       diffs.push({ name, text: textDiff(name, before, after) });
     }
-    return { diffs, readAs: stages.now.flatMap(yamlCoercionNotes), laterCount: stages.laterCount };
+    const remarks = cluster.hide(preparedDocuments.flatMap((prepared) => fieldRemarks(prepared).highlights));
+    return { diffs, remarks, readAs: stages.now.flatMap(yamlCoercionNotes), laterCount: stages.laterCount };
   },
-  answer: ({ diffs, readAs, laterCount }) => {
-    const notes: Part[] = readAs.map((text) => ({ kind: "small", text: [text] }));
+  answer: ({ diffs, readAs, remarks, laterCount }) => {
+    const toNote = (text: string): Part => ({ kind: "small", text: [text] });
+    const notes = [...remarks, ...readAs].map(toNote);
     const changed = diffs.filter((entry) => entry.text !== "");
     const deferredNotes: Part[] =
       laterCount === 0
@@ -93,6 +100,7 @@ export const diff = defineRead({
               : `All ${diffs.length} objects are already like this.`,
           ],
         },
+        ...remarks.map(toNote),
         ...deferredNotes,
       ]);
     const diffText = changed.map((entry) => entry.text).join("\n");

@@ -59,6 +59,11 @@ export interface Call {
   readonly contentType: string;
   readonly body: Json;
   readonly guard: Guard;
+  /**
+   * For an apply: whose fields go if the body lacks them, besides those of earlier applies. `others` includes
+   * `superseded` (see `ManagerRole`). The digest covers the fields that go.
+   */
+  readonly removes?: "superseded" | "others";
 }
 
 export function isEviction({ guard }: Pick<Call, "guard">): boolean {

@@ -110,7 +110,7 @@ async function planDirectly({ config }: PlanContext, ports: Ports, input: PlanIn
   const decided = await observeAndDecide(ports, input);
   if (isRefusal(decided)) return decided;
   const changes = await previewAll(
-    { config, clusters: ports.clusters, isApproved: approved !== undefined },
+    { config, clusters: ports.clusters, isApproved: approved !== undefined, approved },
     decided.changes.map((change) => withApprovedBinding(change, approved)),
   );
   if (isRefusal(changes)) return changes;

@@ -2,12 +2,14 @@
 
 import { hiddenRefusal } from "../../changes/hidden-change.ts";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import { sameJson } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
-import type { Change, PlannedChange } from "../../core/records/plan.ts";
+import { type Change, objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { withoutAllocated } from "../../kubernetes/allocated.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import { clusterConfig } from "../cluster-config.ts";
@@ -18,6 +20,8 @@ interface PreviewContext extends Pick<Deps, "config"> {
   readonly clusters: Clusters;
   /** The changes are approved, and planned again before they run. */
   readonly isApproved: boolean;
+  /** Those changes as they were stored. */
+  readonly approved?: readonly Change[] | undefined;
 }
 
 /** Objects whose dry runs are made together. */
@@ -51,16 +55,29 @@ async function preview(context: PreviewContext, change: ObjectChange): Promise<P
   if (isRefusal(first)) return (first.code === "cluster-forbids" ? await cluster.mayWrite(change.call) : null) ?? first;
   if (isRefusal(concurrent)) return concurrent;
   if (change.operation === "delete" || first === null) return { ...change, after: null };
-  const after = normalizeForChange(change, first);
+  const after = plannedResult(change, first);
   const second = concurrent === undefined && hasServerValues(change, after) ? await dryRun() : concurrent;
   if (isRefusal(second)) return second;
   if (second === null) return { ...change, after: null };
-  const secondAfter = second === undefined ? after : normalizeForChange(change, second);
+  const secondAfter = second === undefined ? after : plannedResult(change, second);
   const unstable = secondAfter === after ? [] : fieldDifferences(after, secondAfter).map((field) => field.path);
   const surprising = unstable.filter((path) => !allowed.includes(path));
   if (surprising.length > 0) return unstableRefusal(change, surprising);
   const steady = unstable.length === 0 ? after : mapAt(withoutPaths(after, secondAfter, change.before));
-  return { ...change, after: steady, ...(await countKeptPods(clusters, change, first)) };
+  return { ...change, after: asApproved(context, change, steady), ...(await countKeptPods(clusters, change, first)) };
+}
+
+/** What the server allocates differs in the write, so it is neither shown nor part of the digest. */
+function plannedResult(change: ObjectChange, object: KubeObject): KubeObject {
+  return mapAt(withoutAllocated(normalizeForChange(change, object), [change.call.body, change.before]));
+}
+
+/** A stored plan may hold the values that its dry run allocated. It keeps them, so that its digest and its votes stay. */
+function asApproved({ approved = [] }: PreviewContext, change: ObjectChange, after: KubeObject): KubeObject {
+  const changes: readonly (ObjectChange & Partial<PreviewedChange>)[] = objectChanges(approved);
+  const stored = changes.find(({ call }) => call.path === change.call.path)?.after ?? null;
+  const isSame = stored !== null && sameJson(withoutAllocated(stored, [change.call.body, change.before]), after);
+  return isSame ? stored : after;
 }
 
 /** Whether a changed field has a value that the call does not hold: a default, or what a webhook wrote. */

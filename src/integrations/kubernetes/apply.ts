@@ -1,57 +1,62 @@
-// Makes server-side apply behave as in kubectl, by taking over the fields of earlier client-side applies.
-// Those fields are then removed when the manifest omits them.
+// Previews and prepares a server-side apply with its takeover, which makes the server remove what the manifest omits.
 // New objects are applied too: after a `POST`, the next apply would conflict with the sender's own fields. The field
 // manager is `kubectl`, so that a person's next `kubectl apply` has no conflicts.
 
-import { canonicalJson } from "../../core/json/digest.ts";
-import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { canonicalJson, sameJson } from "../../core/json/digest.ts";
+import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
-import { type Call, fieldManager, type KubeObject, requestAnnotation } from "../../core/kube/kube.ts";
+import { type Call, type KubeObject, requestAnnotation } from "../../core/kube/kube.ts";
 import type { WriteOptions, WriteOutcome } from "../../core/ports/cluster-writes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { applyManager, managedFieldsAfterTakeover, withoutEarlier } from "../../kubernetes/field-managers.ts";
+import { afterTakeover, mergeManifest } from "../../kubernetes/apply-result.ts";
+import { applyManager, isOwnConflict } from "../../kubernetes/field-managers.ts";
 import { buildMergePatch } from "../../kubernetes/merge-patch.ts";
 import { lastAppliedAnnotation, normalizeObject } from "../../kubernetes/normalise.ts";
+import { managedFieldsAfterTakeover } from "../../kubernetes/takeover.ts";
 import { annotationManager } from "../../kubernetes/writers.ts";
-import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { fieldConflicts, statusSentence, toRefusal, unreachable } from "./refusals.ts";
-import { parseClusterJson } from "./request.ts";
+import { type ApiRequest, parseClusterJson } from "./request.ts";
 import { turnedAway } from "./turned-away.ts";
 
 export function isApplied(call: Call): boolean {
   return call.contentType === "application/apply-patch+yaml" && call.query.fieldManager === applyManager;
 }
 
-/**
- * Whether all conflicts are with this bot's own applies under its other field manager name. Those are taken over too.
- */
-export function isOwnConflict(answer: Answer): boolean {
-  const conflicts = fieldConflicts(answer);
-  return conflicts.length > 0 && conflicts.every(({ message }) => message === `conflict with "${fieldManager}"`);
-}
+/** The answers of a dry run that the takeover may change: an updated object, a conflict, and an invalid result. */
+const dependsOnOwners: ReadonlySet<number> = new Set([200, 409, 422]);
 
 /**
- * Previews the object after the fields of earlier appliers are taken over. `applied` is the dry run without the
- * takeover. A second dry run fills in the server's defaults for the removed fields.
+ * A dry run can't see the takeover. So the bot works out which fields go, and dry-runs that result as a patch, for the
+ * server's defaults, validation and admission. `request` is the dry run of the apply itself.
  */
-export async function previewTakenOver(api: Api, call: Call, applied: KubeObject): Promise<KubeObject | Refusal> {
-  const desired = withoutEarlier(applied);
-  const removals = buildMergePatch(applied, desired);
-  if (Object.keys(removals).length === 0) return applied;
-  const live = await api.get(call.path);
+export async function previewApply(api: Api, call: Call, request: ApiRequest): Promise<Json | null | Refusal> {
+  const first = await api.send(request);
+  if (isRefusal(first)) return first;
+  const live = first.kind === "answer" && dependsOnOwners.has(first.status) ? await api.get(call.path) : null;
   if (isRefusal(live)) return live;
-  if (!isJsonObject(live)) return applied;
-  const answer = await api.send({
-    method: "PATCH",
-    path: call.path,
+  if (first.kind !== "answer" || !isJsonObject(live)) return api.bodyOf(first, call.path);
+
+  const owners = fieldConflicts(first).map(({ message }) => message.replace(/^conflict with /, ""));
+  const isOwn = owners.length > 0 && owners.every((owner) => isOwnConflict(live, owner));
+  const answer = isOwn ? await api.send({ ...request, query: { ...request.query, force: "true" } }) : first;
+  if (isRefusal(answer)) return answer;
+
+  // The merged object may be invalid only with a field that goes, such as a `value` beside the new `valueFrom`.
+  const applied = api.bodyOf(answer, call.path);
+  const isInvalid = answer.kind === "answer" && answer.status === 422;
+  const merged = isInvalid ? mergeManifest(live, mapAt(call.body)) : applied;
+  if (isRefusal(merged) || !isJsonObject(merged)) return applied;
+  const desired = afterTakeover(live, call, merged);
+  if (sameJson(desired, merged)) return applied;
+
+  const patched = await api.send({
+    ...request,
     query: { fieldManager: applyManager, dryRun: "All" },
     contentType: "application/merge-patch+json",
     body: JSON.stringify(buildMergePatch(normalizeObject(live), normalizeObject(desired))),
-    deadlineMs: api.timing.callMs,
   });
-  const body = api.bodyOf(answer, call.path);
-  return isRefusal(body) || isJsonObject(body) ? body : applied;
+  return api.bodyOf(patched, call.path);
 }
 
 export type TakenOver = { readonly fresh: KubeObject | null } | { readonly ended: WriteOutcome };
@@ -63,7 +68,7 @@ export type TakenOver = { readonly fresh: KubeObject | null } | { readonly ended
  */
 export async function takeOver(api: Api, call: Call, options: WriteOptions): Promise<TakenOver> {
   const { fresh } = options;
-  const managedFields = fresh === null ? null : managedFieldsAfterTakeover(fresh, textAt(call.body, "apiVersion"));
+  const managedFields = fresh === null ? null : managedFieldsAfterTakeover(fresh, call);
   if (fresh === null || managedFields === null) return { fresh };
   const { uid, resourceVersion } = mapAt(fresh, "metadata");
   const request = {

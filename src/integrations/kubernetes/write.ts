@@ -6,7 +6,7 @@ import type { WriteOptions, WriteOutcome } from "../../core/ports/cluster-writes
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
-import { isApplied, isOwnConflict, previewTakenOver, takeOver } from "./apply.ts";
+import { isApplied, previewApply, takeOver } from "./apply.ts";
 import { evictionRetry } from "./eviction.ts";
 import { guardedBody, objectPath } from "./guard.ts";
 import { fieldConflicts, isRejection, statusSentence, toRefusal, unreachable } from "./refusals.ts";
@@ -30,16 +30,17 @@ export async function preview(api: Api, call: Call, maskSecrets: MaskSecrets): P
     body: canonicalJson(call.method === "DELETE" ? dryDeletion(call) : call.body),
     deadlineMs: api.timing.callMs,
   };
-  let answer = await api.send(request);
+  const body = isApplied(call) ? await previewApply(api, call, request) : await dryRun(api, call, request);
+  if (isRefusal(body)) return body;
+  return call.method === "DELETE" || !isJsonObject(body) ? null : maskSecrets(body);
+}
+
+async function dryRun(api: Api, call: Call, request: ApiRequest): Promise<Json | null | Refusal> {
+  const answer = await api.send(request);
   if (isRefusal(answer)) return answer;
-  if (isApplied(call) && answer.kind === "answer" && isOwnConflict(answer))
-    answer = await api.send({ ...request, query: { ...request.query, force: "true" } });
   if (answer.kind === "answer" && isEviction(call) && (answer.status === 404 || evictionRetry(call, answer) !== null))
     return null;
-  const body = api.bodyOf(answer, call.path);
-  if (isRefusal(body) || call.method === "DELETE" || !isJsonObject(body)) return isRefusal(body) ? body : null;
-  const after = isApplied(call) ? await previewTakenOver(api, call, body) : body;
-  return isRefusal(after) ? after : maskSecrets(after);
+  return api.bodyOf(answer, call.path);
 }
 
 /**

@@ -21,7 +21,8 @@ type Map = Readonly<Record<string, unknown>>;
 /** A manifest without name and namespace. */
 export type CaseManifest = Map & { readonly apiVersion: string; readonly kind: string; readonly metadata?: Map };
 
-const create = ["create"] as const;
+// Under its own name, `kubectl create` loses its fields to the bot, and not to kubectl. `fields.real.ts` has those cases.
+const create = ["create", "--field-manager=installer"] as const;
 const clientSide = ["apply"] as const;
 const serverSide = ["apply", "--server-side"] as const;
 const otherSide = ["apply", "--server-side", "--field-manager=pipeline"] as const;

@@ -7,6 +7,7 @@ import type { FieldPath } from "../../../core/records/edit.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { controllerReference, isName } from "../../../kubernetes/gitops/claimed-owners.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { isOperatorManager } from "../../../kubernetes/manager-names.ts";
 import { type Fields, isElement } from "../../../kubernetes/owned-fields.ts";
 import { managedWrites } from "../../../kubernetes/writers.ts";
 
@@ -43,13 +44,10 @@ export function findOperator(object: JsonObject, paths: readonly FieldPath[]): O
   if (version !== undefined && !isBuiltInGroup(group) && resetsFields(object, textAt(reference, "uid"), paths))
     return { by: "reference", kind: textAt(reference, "kind"), group, name: textAt(reference, "name") };
   const manager = managedWrites(object).find(
-    (entry) => operatorManager.test(textAt(entry, "manager")) && paths.some((path) => manages(entry, path)),
+    (entry) => isOperatorManager(textAt(entry, "manager")) && paths.some((path) => manages(entry, path)),
   );
   return manager === undefined ? null : { by: "manager", name: textAt(manager, "manager") };
 }
-
-/** Kubebuilder calls each operator's program `manager`. `pod_nanny` is Kubernetes' addon-resizer. */
-const operatorManager = /operator|^manager$|^pod_nanny$/i;
 
 /**
  * An operator that uses server-side apply resets only its own fields. One that updates writes the whole `spec` or

@@ -1,48 +1,38 @@
 // Dry-runs one manifest document against the live object, to find the call, field conflicts and any change.
 
-import { applyPatch } from "../../../changes/drafts/change.ts";
-import { canonicalJson } from "../../../core/json/digest.ts";
-import { at, isJsonObject, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
-import {
-  apiVersionOf,
-  fieldManager,
-  type Kind,
-  type KubeObject,
-  type Locator,
-  type ObjectRef,
-  pathOf,
-} from "../../../core/kube/kube.ts";
+import { at, isJsonObject, type JsonObject, textAt } from "../../../core/json/json.ts";
+import { apiVersionOf, type Kind, type KubeObject, type Locator, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument } from "../../../core/ports/manifests.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
-import { detailOf, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { FieldConflict } from "../../../core/refusal-details.ts";
-import { applyManager } from "../../../kubernetes/field-managers.ts";
-import { withoutFields } from "../../../kubernetes/field-path.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { replicasPath } from "../../../kubernetes/field-rules.ts";
+import { withoutPaths } from "../../../kubernetes/field-sets.ts";
 import { noNeighbours, readNeighbours } from "../../../kubernetes/live/neighbours.ts";
 import { isSameNormalized, normalizeObject } from "../../../kubernetes/normalise.ts";
 import type { Neighbours } from "../../../kubernetes/ownership.ts";
+import { findIgnoredReplicas, type IgnoredReplicas } from "./autoscaled-replicas.ts";
 import { checkBase64 } from "./base64.ts";
+import { documentBody } from "./document-body.ts";
+import { type ApplyInput, applyCall, type ConflictingDocument, type ConflictMode, dryRunApply } from "./dry-run.ts";
 
-export interface PreparedDocument {
+export type { ConflictingDocument, ConflictMode };
+
+export interface PreparedDocument extends ApplyInput {
   readonly index: number;
-  readonly ref: ObjectRef;
-  readonly body: JsonObject;
-  readonly live: KubeObject | null;
   /** The object as the dry run says it would be stored. */
   readonly after: KubeObject | null;
-  /** Whether to force the apply: all conflicts are with earlier applies of this bot, or the person asked for it. */
-  readonly force: boolean;
-  /** The fields that are taken over from other managers at the person's request. */
-  readonly takes: readonly FieldConflict[];
   readonly unchanged: boolean;
   /** The autoscalers and disruption budgets of a workload whose replicas change. */
   readonly neighbours: Neighbours;
+  /** What the document lists more than once. */
+  readonly duplicates: readonly string[];
+  /** The document's count, if it is not sent because an autoscaler sets the replicas. */
+  readonly ignoredReplicas: IgnoredReplicas | null;
 }
 
-/** How to handle fields that others changed: ask the person, take them over, or leave them as they are. */
-export const conflictModes = ["ask", "take", "leave"] as const;
-export type ConflictMode = (typeof conflictModes)[number];
+/** The values of `--conflicts`. */
+export const conflictModes: readonly ConflictMode[] = ["ask", "take", "leave"];
 
 export interface ApplyOptions {
   readonly conflicts: ConflictMode;
@@ -69,18 +59,6 @@ function chooseNamespace(kind: Kind, content: JsonObject, fallback: string | nul
   return documentNamespace === "" ? (fallback ?? "default") : documentNamespace;
 }
 
-/**
- * A document that sets fields that others changed. Their values are shown only after all documents, and so all secret
- * values, are known.
- */
-export interface ConflictingDocument {
-  readonly kind: "conflicting";
-  readonly ref: ObjectRef;
-  readonly live: KubeObject;
-  readonly body: JsonObject;
-  readonly conflicts: readonly FieldConflict[];
-}
-
 export async function prepareDocument(
   cluster: Cluster,
   document: ManifestDocument,
@@ -100,71 +78,22 @@ export async function prepareDocument(
   const live = await cluster.read(place);
   if (isRefusal(live)) return live;
   const ref: ObjectRef = { ...place, uid: textAt(live ?? undefined, "metadata", "uid") };
-  const sent = { index: document.index, ref, body: applyBody(document.content, place), live, force: false, takes: [] };
-  const dryRun = await preview(cluster, sent, options.conflicts);
-  return isRefusal(dryRun) || "conflicts" in dryRun ? dryRun : toPreparedDocument(cluster, dryRun.sent, dryRun.after);
-}
 
-interface DryRunResult {
-  readonly sent: ApplyInput;
-  readonly after: KubeObject | null;
-}
+  const { body: whole, duplicates } = documentBody(document.content, place.namespace);
+  const ignoredReplicas = await findIgnoredReplicas(cluster, { ref, live, body: whole });
+  if (isRefusal(ignoredReplicas)) return ignoredReplicas;
+  const body = ignoredReplicas === null ? whole : withoutPaths(whole, [replicasPath]);
 
-async function preview(
-  cluster: Cluster,
-  sent: ApplyInput,
-  mode: ConflictMode,
-): Promise<DryRunResult | ConflictingDocument | Refusal> {
-  const after = await cluster.preview(applyChange(sent).call);
-  if (!isRefusal(after)) return { sent, after };
-  const conflicts = detailOf(after, "field-conflicts")?.conflicts ?? [];
-  // Nothing is forced if a conflict names no owner, because the owner could be anybody.
-  if (after.code !== "field-conflict" || conflicts.length === 0 || sent.force) return after;
-  // This apply replaces one that the bot made under its other field manager name.
-  const foreignConflicts = conflicts.filter(({ owner }) => owner !== `"${fieldManager}"`);
-  if (mode === "ask") {
-    // Do not ask the person to choose if the cluster would refuse either way.
-    const forcedResult = await preview(cluster, sent, "take");
-    const { ref, live, body } = sent;
-    return isRefusal(forcedResult)
-      ? forcedResult
-      : { kind: "conflicting", ref, live: live ?? {}, body, conflicts: foreignConflicts };
-  }
-  if (mode === "take") return preview(cluster, { ...sent, force: true, takes: foreignConflicts }, mode);
-  const fields = foreignConflicts.map(({ field }) => field);
-  const reduced = withoutFields(sent.body, fields);
-  return canonicalJson(reduced) === canonicalJson(sent.body)
-    ? after
-    : preview(cluster, { ...sent, body: reduced }, mode);
-}
+  const dryRun = await dryRunApply(cluster, { ref, body, live, force: false, takes: [] }, options.conflicts);
+  if (isRefusal(dryRun) || "conflicts" in dryRun) return dryRun;
 
-type ApplyInput = Omit<PreparedDocument, "after" | "unchanged" | "neighbours">;
-
-async function toPreparedDocument(
-  cluster: Cluster,
-  sent: ApplyInput,
-  after: KubeObject | null,
-): Promise<PreparedDocument | Refusal> {
-  const { live, ref } = sent;
+  const { sent, after } = dryRun;
   const unchanged = live !== null && after !== null && isSameNormalized(live, after);
   const replicas = (object: KubeObject | null) => at(object ?? undefined, "spec", "replicas");
   const changesReplicas = live !== null && replicas(live) !== undefined && replicas(live) !== replicas(after);
   const neighbours = changesReplicas ? await readNeighbours(cluster, ref.namespace) : noNeighbours;
-  return isRefusal(neighbours) ? neighbours : { ...sent, after, unchanged, neighbours };
-}
-
-/** Returns the document without the fields that a client must not send in server-side apply. */
-function applyBody(content: JsonObject, place: Locator): JsonObject {
-  const { status: _status, ...body } = content;
-  const {
-    managedFields: _fields,
-    resourceVersion: _version,
-    uid: _uid,
-    creationTimestamp: _at,
-    generation: _generation,
-    ...metadata
-  } = mapAt(content, "metadata");
-  return { ...body, metadata: { ...metadata, ...(place.namespace === null ? {} : { namespace: place.namespace }) } };
+  if (isRefusal(neighbours)) return neighbours;
+  return { ...sent, index: document.index, after, unchanged, neighbours, duplicates, ignoredReplicas };
 }
 
 export function applyChange(input: ApplyInput): ObjectChange {
@@ -172,14 +101,7 @@ export function applyChange(input: ApplyInput): ObjectChange {
     kind: "object",
     object: input.ref,
     operation: input.live === null ? "create" : "update",
-    call: {
-      method: "PATCH",
-      path: pathOf(input.ref),
-      query: { fieldManager: applyManager, fieldValidation: "Strict", force: String(input.force) },
-      contentType: applyPatch,
-      body: input.body,
-      guard: input.live === null ? "create" : "body-metadata",
-    },
+    call: applyCall(input),
     before: isJsonObject(input.live) ? normalizeObject(input.live) : null,
   };
 }

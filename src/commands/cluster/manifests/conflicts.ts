@@ -27,7 +27,7 @@ export function conflictRefusal(cluster: Cluster, documents: readonly Conflictin
     refuse(
       "field-conflict",
       objects.join("\n"),
-      "To keep these fields as they are, add --conflicts leave. To replace them with the manifest's values, add --conflicts take.",
+      "To keep these fields as they are, add --conflicts leave. To replace them with the manifest's values, add --conflicts take. That also removes what others added.",
     ),
   );
 }
