@@ -2,25 +2,29 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { at } from "../core/json/json.ts";
-import { fullName } from "../core/kube/kube.ts";
+import { fullName, type ObjectRef, resourceName } from "../core/kube/kube.ts";
 import type { ObjectChange, PreviewedChange } from "../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../core/records/plan.ts";
 import { rolloutBlocker } from "./drafts/rollout.ts";
 
-export const createsRun = ({ operation, object }: ObjectChange): boolean =>
+const createsRun = ({ operation, object }: ObjectChange): boolean =>
   operation === "create" && ["Job", "Pod"].includes(object.kind.kind);
 
-const waitsForRollout = ({ before, after }: PreviewedChange): boolean =>
+/** These keep a number of pods, and replace none when their template changes. */
+export const isBareReplicaSet = (ref: ObjectRef): boolean =>
+  ["replicasets.apps", "replicationcontrollers"].includes(resourceName(ref));
+
+const waitsForRollout = ({ object, before, after }: PreviewedChange): boolean =>
   after !== null &&
-  rolloutBlocker(after) !== null &&
+  (rolloutBlocker(after) !== null || isBareReplicaSet(object)) &&
   !isDeepStrictEqual(at(before, "spec", "template"), at(after, "spec", "template"));
 
-/** An applied Job or pod, or the template of a paused workload, is only read back, so its request is not called verified. */
+/** A suspended Job, or the template of a paused workload, is only read back, so its request is not called verified. */
 export function startsUnwatchedRun({ changes, goals }: Plan): boolean {
   const isOnlyReadBack = ({ object }: ObjectChange): boolean =>
     goals.some((goal) => goal.kind === "present" && fullName(goal.object) === fullName(object));
   // A Rollout runs the template of the paused Deployment that it refers to.
-  const isFollowed = goals.some(({ kind }) => kind === "status");
+  const isFollowed = goals.some((goal) => goal.kind === "status" && goal.object.kind.kind !== "Pod");
   return objectChanges(changes)
     .filter(isOnlyReadBack)
     .some((change) => createsRun(change) || (!isFollowed && waitsForRollout(change)));

@@ -1,4 +1,4 @@
-// Tells whether Stakater's Reloader restarts a workload for a ConfigMap, and whether it has done so.
+// Tells whether Stakater's Reloader restarts a workload for a ConfigMap or a Secret, and whether it has done so.
 // Source: its pkg/common/common.go (ShouldReload) and internal/pkg/handler/upgrade.go, with its default options.
 
 import { createHash } from "node:crypto";
@@ -6,10 +6,10 @@ import { RE2JS } from "re2js";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import { listContainers } from "../core/kube/containers.ts";
 import type { PodOwner } from "./config-maps/pod-owners.ts";
-import { findUses } from "./relations/config-map-uses.ts";
+import { findUses, sourceKind } from "./relations/config-map-uses.ts";
+import { managedWrites, secondsAt } from "./writers.ts";
 
-const [auto, typedAuto] = ["reloader.stakater.com/auto", "configmap.reloader.stakater.com/auto"];
-const [search, byName] = ["reloader.stakater.com/search", "configmap.reloader.stakater.com/reload"];
+const [auto, search] = ["reloader.stakater.com/auto", "reloader.stakater.com/search"];
 
 const annotationsOf = (object: Json): JsonObject => mapAt(object, "metadata", "annotations");
 const splitList = (text: string): readonly string[] => text.split(",").map((item) => item.trim());
@@ -25,8 +25,10 @@ interface Candidate {
 
 export function willReload({ object, template, isUser }: Candidate, configMap: JsonObject): boolean {
   const [name, own] = [textAt(configMap, "metadata", "name"), annotationsOf(object)];
+  const kind = sourceKind(configMap).toLowerCase();
+  const [typedAuto, byName] = [`${kind}.reloader.stakater.com/auto`, `${kind}.reloader.stakater.com/reload`];
   if (annotationsOf(configMap)["reloader.stakater.com/ignore"] === "true") return false;
-  if (splitList(textAt(own, "configmaps.exclude.reloader.stakater.com/reload")).includes(name)) return false;
+  if (splitList(textAt(own, `${kind}s.exclude.reloader.stakater.com/reload`)).includes(name)) return false;
   const annotations = [auto, typedAuto, search, byName].some((key) => key in own) ? own : annotationsOf(template);
   if (splitList(textAt(annotations, byName)).some((pattern) => matches(pattern, name))) return true;
   const isMatch = annotations[search] === "true" && annotationsOf(configMap)["reloader.stakater.com/match"] === "true";
@@ -37,7 +39,8 @@ export function willReload({ object, template, isUser }: Candidate, configMap: J
 export function isReloadedFor(owner: PodOwner, configMap: JsonObject): boolean {
   const { ref, object } = owner.holder ?? owner;
   const { template } = owner;
-  const isUser = findUses(template.spec).some((use) => use.configMap === textAt(configMap, "metadata", "name"));
+  const uses = findUses(template.spec, sourceKind(configMap));
+  const isUser = uses.some((use) => use.configMap === textAt(configMap, "metadata", "name"));
   return ref.kind.kind !== "Pod" && willReload({ object, template, isUser }, configMap);
 }
 
@@ -53,6 +56,12 @@ function matches(pattern: string, name: string): boolean {
 /** Reloader sets this Rollout's `restartAt`, and leaves its template alone. */
 export const reloadsByRestart = (rollout: JsonObject): boolean =>
   annotationsOf(rollout)["reloader.stakater.com/rollout-strategy"] === "restart";
+
+/** For a Secret, whose hash the bot can't compute: it never holds the values that it reads. */
+export const hasReloadedSince = (workload: JsonObject, ms: number): boolean =>
+  managedWrites(workload).some(
+    (write) => textAt(write, "manager") === "Reloader" && secondsAt(write, "time") * 1_000 > ms,
+  );
 
 /** Reloader writes a hash of the ConfigMap into a variable or into an annotation of the pods. */
 export function hasReloaded(workload: JsonObject, configMap: JsonObject): boolean {

@@ -50,6 +50,7 @@ test("only these files replace a stored request", () => {
     "src/dispatch/after-change/record.ts",
     "src/dispatch/auto-undo/record.ts",
     "src/dispatch/execute/follow-up.ts",
+    "src/dispatch/execute/verify-job.ts",
     "src/dispatch/lookups/for-card.ts",
     "src/dispatch/request/direct-cards.ts",
     "src/dispatch/request/proposals.ts",

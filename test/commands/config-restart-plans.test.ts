@@ -31,7 +31,7 @@ test("a user whose restart fails its dry run refuses the whole change", async ()
   const cluster = clusterThat({ preview: async () => forbidden });
   assert.equal(
     refusedAs(await plan([web], { cluster })),
-    "cluster-forbids: production:shop/deployment/web uses the ConfigMap, and can't be restarted. The cluster forbids it. ",
+    "cluster-forbids: production:shop/deployment/web uses the changed values, and can't be restarted. The cluster forbids it. ",
   );
 });
 

@@ -23,7 +23,7 @@ type Point = ({ readonly word: string } | { readonly writes: string }) & { reado
 const points: Readonly<Record<string, Point>> = {
   "the claim": { word: "execution.claimed" },
   "the change": { writes: "configmaps" },
-  "the intent of the restart": { word: "Restart it for the changed ConfigMap" },
+  "the intent of the restart": { word: "Restart it for the changed values" },
   "the restart": { writes: "deployments" },
   "the request of the return": { word: "undo.intended", isOfReturn: true },
   "the return": { writes: "configmaps", isOfReturn: true },

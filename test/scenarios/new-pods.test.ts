@@ -11,7 +11,6 @@ import { byEnv, byEnvFrom, byVolume, configMap, user } from "../support/config-m
 import { ownId, timedSteps } from "../support/for-a-time.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
-import { purgeJob } from "../support/manifests.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { startSampleControllers } from "../support/sample-controllers.ts";
 import { errorsOf, shop } from "../support/scenario-steps.ts";
@@ -85,7 +84,7 @@ test("Guarantee (execution): A change to a ConfigMap, a NetworkPolicy, an autosc
   const expected = new Map();
   expected.set(await run("set config flags MODE=b"), "files, vars");
   expected.set(await run("set config flags MODE=c --restart none"), "files (same template)");
-  expected.set(await apply(configMap("texts", { NEW: "a" })), "plain (same template)");
+  expected.set(await apply(configMap("texts", { NEW: "a" })), "plain");
   const metadata = { name: "other", namespace: "shop" };
   const spec = { podSelector: { matchLabels: { app: "other" } } };
   const policy = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata, spec };
@@ -101,10 +100,6 @@ test("Guarantee (execution): A change to a ConfigMap, a NetworkPolicy, an autosc
   const stored = await withStore(testEnv.directory, ({ requests }) => Promise.all(ids.map((id) => requests.get(id))));
   await startBot();
   assert.deepEqual(stored.map(formatChecked), [...expected.values()]);
-});
-
-test("an applied Job is done, and not called verified", async () => {
-  assert.doesNotMatch(await cardSaying(testEnv, await apply(purgeJob), /does not check how it runs/), /verified/);
 });
 
 test("a sync waits for the new pods of its app", async (t) => {

@@ -54,7 +54,11 @@ function timeLeftMs(context: ControllerContext, job: KubeObject): number {
 
 export function reconcileJob(context: ControllerContext, job: KubeObject): void {
   if (job.metadata.deletionTimestamp !== undefined) return;
-  if (condition(job, "Complete") !== undefined || condition(job, "Failed") !== undefined) return;
+  const end = condition(job, "Complete") ?? condition(job, "Failed");
+  if (end !== undefined) {
+    deleteAfterTtl(context, job, Date.parse(asString(end.lastTransitionTime)));
+    return;
+  }
   const pods = owned(context, "/pods", job);
   const succeeded = pods.filter(phaseIs("Succeeded")).length;
   const failed = pods.filter(phaseIs("Failed")).length;
@@ -83,6 +87,16 @@ export function reconcileJob(context: ControllerContext, job: KubeObject): void 
   if (isComplete)
     record(context, job, { type: "Normal", reason: "Completed", message: "Job completed", component: COMPONENT });
   if (isFailed) record(context, job, { type: "Warning", ...failure, component: COMPONENT });
+}
+
+/** The TTL controller (pkg/controller/ttlafterfinished). */
+function deleteAfterTtl(context: ControllerContext, job: KubeObject, endedAt: number): void {
+  const seconds = specOf(job).ttlSecondsAfterFinished;
+  if (typeof seconds !== "number") return;
+
+  const leftMs = endedAt + seconds * 1000 - nowMs(context);
+  if (leftMs > 0) context.again(RESOURCE, keyOf(job), Math.min(leftMs, dayMs));
+  else context.registry.delete(kindOf(context, RESOURCE), keyOf(job), {});
 }
 
 /** Also of a Job that was started by hand (pkg/controller/cronjob/cronjob_controllerv2.go). */

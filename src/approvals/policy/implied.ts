@@ -41,7 +41,8 @@ export function impliedQuestions(policy: Verbs, question: Question): readonly Qu
   const words = typedWordQuestions([typedVerbWord(question.verb)], question);
   return [...apply, ...restarts, ...implied.filter(isKnown), ...words, ...shown].map((q) => {
     // All rules see these as typed commands. A general rule may be relaxed for the verb, and not for them.
-    if (traits?.isLikeApply && q.verb !== question.verb && !q.isTypedWord) return { ...shared, ...q, typed: q.verb };
+    const isAsTyped = traits?.isLikeApply || q.needsRule;
+    if (isAsTyped && q.verb !== question.verb && !q.isTypedWord) return { ...shared, ...q, typed: q.verb };
     const part = { ...shared, ...q, typed: q.isTypedWord ? q.verb : typed, impliedBy: question.verb };
     return q.verb === question.verb ? withIntent(policy, part) : part;
   });

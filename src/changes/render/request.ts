@@ -241,7 +241,8 @@ export function formatState(request: Request): string {
   const { alreadyDone } = request;
   if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
   if (request.state === "done" && request.plan.changes.some(isHttpCall)) return "was answered, not read back";
-  if (request.state === "done" && startsUnwatchedRun(request.plan)) return "is done";
+  if (request.state === "done" && (request.endFacts?.isUnverified || startsUnwatchedRun(request.plan)))
+    return "is done";
   if (hasSqlWarning(request)) return "is done, with a warning";
   const commandLabel = request.plan.changes.some(isCommandOrSql) ? commandStateLabels[request.state] : undefined;
   if (commandLabel !== undefined) return commandLabel;

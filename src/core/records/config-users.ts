@@ -31,14 +31,20 @@ export interface ConfigUser {
   readonly hash?: string;
 }
 
-/** The ConfigMap has the values, and its users run with them. Whoever watches this goal also sends its restarts. */
-export interface ConfigGoal {
-  readonly kind: "config";
+/** The changed keys of a ConfigMap or a Secret. */
+export interface ConfigValues {
   /** A generated ConfigMap has its new name here. */
   readonly object: ObjectRef;
   readonly keys: readonly string[];
-  /** A digest of the values of these keys. */
+  /** A digest of the values of these keys. For a Secret, it is of their tags. */
   readonly values: string;
+}
+
+/** The ConfigMap has the values, and its users run with them. Whoever watches this goal also sends its restarts. */
+export interface ConfigGoal extends ConfigValues {
+  readonly kind: "config";
+  /** A manifest may change several. */
+  readonly others?: readonly ConfigValues[];
   readonly users: readonly ConfigUser[];
 }
 

@@ -1,4 +1,4 @@
-// Lists the workloads that read the changed keys of a ConfigMap, where the plan does not name them, as after `apply`.
+// Lists the workloads that read the changed keys of a ConfigMap, where the plan does not name them, as after `patch`.
 
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { at, mapAt } from "../../core/json/json.ts";
@@ -23,7 +23,9 @@ export interface ChangedConfigMap {
 
 /** Leaves out a ConfigMap whose users the goals name. */
 export function findChangedConfigMaps({ changes, goals }: Plan): readonly ChangedConfigMap[] {
-  const followed = allGoals(goals).flatMap((goal) => (goal.kind === "config" ? [fullName(goal.object)] : []));
+  const followed = allGoals(goals)
+    .flatMap((goal) => (goal.kind === "config" ? [goal, ...(goal.others ?? [])] : []))
+    .map(({ object }) => fullName(object));
   return allObjectChanges(changes)
     .filter(({ object }) => resourceName(object) === "configmaps" && !followed.includes(fullName(object)))
     .map((change) => ({ object: change.object, keys: changedKeys(change) }))

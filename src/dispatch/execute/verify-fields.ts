@@ -1,9 +1,11 @@
 // Verifies a change that rolls nothing out, by checking that the object still holds what was written.
-import { createsRun } from "../../changes/unwatched-run.ts";
-import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { V1Job } from "@kubernetes/client-node";
+import { at, type Kube } from "../../core/kube/fields.ts";
+import { fullName, type KubeObject, resourceName } from "../../core/kube/kube.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { jobStatus } from "../../kubernetes/job-status.ts";
 import { changeSubresource, pathsChangedSince, readFresh } from "./write-change.ts";
 
 type Present = Extract<Goal, { kind: "present" }>;
@@ -25,16 +27,32 @@ export async function verifyFields(
   const found = await cluster.follow(goal, signal, progress, (object) => {
     last = object;
   });
-  if (found.kind !== "reached") return found;
   const name = fullName(goal.object);
+  if (found.kind === "aborted" && !signal.aborted && (await isUnreadableSecret(cluster, goal)))
+    return { kind: "reached", message: `${name} was stored as approved. The bot may not read it back.` };
+  if (found.kind !== "reached") return found;
   const change = objectChanges(plan.changes).find((item) => fullName(item.object) === name);
   if (change === undefined) return { kind: "reached", message: `${name} is there.` };
   const live = last !== undefined && changeSubresource(change) === undefined ? last : await readFresh(cluster, change);
   if (isRefusal(live)) return { kind: "aborted", message: live.message };
   if (live === null) return { kind: "failed", message: `${name} is gone again.` };
   const paths = pathsChangedSince(change, live, unstablePaths);
-  const runs = createsRun(change);
-  const created = `${name} is created. The bot does not check how it runs: \`/ops describe ${name}\``;
-  if (paths.length === 0) return { kind: "reached", message: runs ? created : `${name} is as written.` };
-  return { kind: "failed", message: `${name} was written, but somebody changed ${paths.join(", ")} afterwards.` };
+  if (paths.length > 0)
+    return { kind: "failed", message: `${name} was written, but somebody changed ${paths.join(", ")} afterwards.` };
+  const doubt = plan.isManifest === true && resourceName(goal.object) === "jobs.batch" ? describeIdleJob(live) : null;
+  if (doubt === null) return { kind: "reached", message: `${name} is as written.` };
+  return { kind: "reached", message: `Job ${goal.object.name} ${doubt}.`, facts: { isUnverified: true } };
+}
+
+/** null for one that has succeeded. */
+function describeIdleJob(job: Kube<V1Job>): string | null {
+  if (jobStatus(job).kind === "failed") return "had failed before, and did not run again";
+  return at(job, "spec", "suspend") === true ? "is suspended, so the bot did not wait for it" : null;
+}
+
+/** A role may create a Secret without the right to read it. The answer to the write was compared with the plan. */
+async function isUnreadableSecret(cluster: Cluster, { object }: Present): Promise<boolean> {
+  if (resourceName(object) !== "secrets") return false;
+  const read = await cluster.readToWrite(object);
+  return isRefusal(read) && read.code === "cluster-forbids";
 }

@@ -15,6 +15,8 @@ import { mayListen } from "../../kubernetes/network/ports.ts";
 import { selectorOf } from "../../kubernetes/relations/service-pods.ts";
 import type { ExecutionContext } from "../handling.ts";
 import { sayUncheckedServices } from "./unchecked-services.ts";
+import { judgeEmptyService, listWrittenServices } from "./verify-empty-service.ts";
+import { joinOutcomes, maxSaid } from "./verify-summary.ts";
 
 const pollIntervalMs = 1_000;
 
@@ -39,17 +41,35 @@ export async function verifyServices(
   outcomes: readonly GoalOutcome[],
   watch: Watch,
 ): Promise<readonly GoalOutcome[]> {
-  const { services = [], goals } = watch.plan;
+  const { goals } = watch.plan;
+  const services = [...(watch.plan.services ?? []), ...listWrittenServices(watch.plan)];
   if (outcomes.some(({ kind }) => kind !== "reached")) return outcomes;
   if (services.length === 0) return [...outcomes, ...sayUncheckedServices(watch.plan)];
 
   const ofServices = await Promise.all(services.map((service) => watchService(execution, service, watch)));
+  if (watch.plan.isManifest === true) return summarizeServices(outcomes, ofServices);
+
   const problems = ofServices.filter(({ kind }) => kind !== "reached");
   if (problems.length > 0) return problems;
 
   // That goal has counted the endpoints already.
   const isSaid = goals.some(({ kind }) => kind === "endpoints");
   return isSaid ? outcomes : [...outcomes.map(withFullStop), ...ofServices];
+}
+
+/** What is wrong with a Service comes before the rest of a manifest's result. */
+function summarizeServices(ofGoals: readonly GoalOutcome[], all: readonly GoalOutcome[]): readonly GoalOutcome[] {
+  const isFine = (outcome: GoalOutcome): boolean => outcome.kind === "reached" && !outcome.facts?.isUnverified;
+  const [fine, others] = [all.filter(isFine), all.filter((outcome) => !isFine(outcome))];
+  const message = `The endpoints of ${fine.length} Services are as they should be.`;
+  const rest = [
+    ...ofGoals.map(withFullStop),
+    ...(fine.length > maxSaid ? [{ kind: "reached", message } as const] : fine),
+  ];
+  if (others.length === 0) return rest;
+
+  const worst = joinOutcomes(others, (count) => `And ${counted(count, "more Service")}.`);
+  return [worst.kind === "failed" ? worst : { ...worst, facts: { isUnverified: true } }, ...rest];
 }
 
 /** kubectl's sentences have none. */
@@ -60,7 +80,7 @@ export function withFullStop(outcome: GoalOutcome): GoalOutcome {
 async function watchService(
   { deps, clusters }: ExecutionContext,
   service: PlannedService,
-  { signal, progress }: Watch,
+  { plan, signal, progress }: Watch,
 ): Promise<GoalOutcome> {
   const cluster = clusters.get(service.object.cluster);
   if (cluster === null)
@@ -68,7 +88,7 @@ async function watchService(
 
   let shown = "";
   for (;;) {
-    const { outcome, isFinal } = await readService(cluster, service);
+    const { outcome, isFinal } = await readService(cluster, service, plan);
     if (isFinal) return outcome;
 
     if (outcome.message !== shown) progress({ done: 0, total: 1, message: outcome.message });
@@ -78,7 +98,7 @@ async function watchService(
   }
 }
 
-async function readService(cluster: Cluster, service: PlannedService): Promise<Reading> {
+async function readService(cluster: Cluster, service: PlannedService, plan: Plan): Promise<Reading> {
   const title = capitalize(service.title);
   const object = await cluster.read(service.object);
   if (isRefusal(object)) return unread(service, object);
@@ -90,7 +110,10 @@ async function readService(cluster: Cluster, service: PlannedService): Promise<R
 
   const lost = describeLoss(service, serving);
   if (lost === null) return doubtPorts(service, object, serving) ?? countEndpoints(cluster, service, serving);
-  if (!service.wasServing) return final("reached", `${title} has no ready endpoint, as before.`);
+  if (!service.wasServing && plan.isManifest === true) {
+    const outcome = await judgeEmptyService(cluster, { service: { ref: service.object, object }, serving, plan });
+    if (outcome !== null) return { outcome, isFinal: true };
+  } else if (!service.wasServing) return final("reached", `${title} has no ready endpoint, as before.`);
 
   // Pods that the forecast did not miss may still be starting.
   const problem = `${title} ${lost}. The change is still in place.${diagnoseHint(service)}`;

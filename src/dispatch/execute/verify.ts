@@ -26,6 +26,8 @@ import { findEntry } from "./setting-entry.ts";
 import { verifyPasskeyStored } from "./store-passkey.ts";
 import { transition } from "./transition.ts";
 import { verifyFields } from "./verify-fields.ts";
+import { verifyJob } from "./verify-job.ts";
+import { verifyManifest } from "./verify-manifest.ts";
 import { verifyServices } from "./verify-services.ts";
 import { requesterNameCheck, watchDrain } from "./watch-drain.ts";
 import { watchStatus } from "./watch-status.ts";
@@ -182,20 +184,28 @@ async function watchGoals(
   // A step that its run's approvals cover has no card.
   const report = isApprovedWithRun(request) ? () => undefined : progressReporter(execution.deps, request);
   const all: (Progress | null)[] = request.plan.goals.map(() => null);
-  const outcomes = await Promise.all(
-    request.plan.goals.map((goal, index) =>
-      watchGoal(execution, goal, {
-        ...watch,
-        progress: (step) => {
-          all[index] = step;
-          report(sumProgress(all));
-        },
-      }),
-    ),
-  );
-  const named = withWorkloadNames(request.plan, outcomes);
-  const withPods = await execution.pods.stayUp(execution, named, { ...watch, progress: report });
-  return verifyServices(execution, withPods, { plan: request.plan, signal: watch.signal, progress: report });
+  const watchOne = (goal: Goal, index: number, signal: AbortSignal) =>
+    watchGoal(execution, goal, {
+      ...watch,
+      signal,
+      progress: (step) => {
+        all[index] = step;
+        report(sumProgress(all));
+      },
+    });
+  const afterwards = async (outcomes: readonly GoalOutcome[], signal: AbortSignal) => {
+    const withPods = await execution.pods.stayUp(execution, outcomes, { ...watch, signal, progress: report });
+    return verifyServices(execution, withPods, { plan: request.plan, signal, progress: report });
+  };
+
+  const { goals, isManifest } = request.plan;
+  const { signal } = watch;
+  if (isManifest === true) {
+    const lastSeen = (index: number) => all[index]?.message;
+    return verifyManifest(goals, { clock: execution.deps.clock, signal, watch: watchOne, lastSeen, afterwards });
+  }
+  const outcomes = await Promise.all(goals.map((goal, index) => watchOne(goal, index, signal)));
+  return afterwards(withWorkloadNames(request.plan, outcomes), signal);
 }
 
 interface GoalWatch {
@@ -241,6 +251,7 @@ async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalW
   }
   if (goal.kind === "rollout")
     return execution.pods.watchRollout(cluster, goal, { plan: request.plan, clock: deps.clock, signal, progress });
+  if (goal.kind === "complete" && request.plan.isManifest === true) return verifyJob(deps, cluster, goal, options);
   const outcome = await cluster.follow(goal, signal, progress);
   if (goal.kind === "complete" && goal.validates !== undefined)
     return goalWatcher(deps, "validation")(

@@ -42,9 +42,10 @@ export async function readNewPods(
   const workload: Kube<AppsWorkload> | undefined = found[0];
   const template = podTemplate(workload ?? null);
   if (workload === undefined || (template !== null && !lacksReadinessProbe(template))) return null;
-  const all = await list("pods", { labelSelector: selectorText(at(workload, "spec", "selector")) });
+  const isPod = object.kind.kind === "Pod";
+  const all = isPod ? found : await list("pods", { labelSelector: selectorText(at(workload, "spec", "selector")) });
   if (isRefusal(all)) return all;
-  const isOwn = (pod: KubeObject) => podWorkloadKey(pod) === `${object.kind.kind}/${object.name}`;
+  const isOwn = (pod: KubeObject) => isPod || podWorkloadKey(pod) === `${object.kind.kind}/${object.name}`;
   const isNew = (pod: KubeObject) => (momentAt(pod, "metadata", "creationTimestamp") ?? 0) >= since - clockSkewMs;
   return {
     version: digestOf([textAt(workload, "metadata", "uid"), template]),

@@ -5,6 +5,7 @@ import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { lacksReadinessProbe } from "../../kubernetes/health/readiness-probes.ts";
+import { podJudge } from "../../kubernetes/judges/pod.ts";
 import { cachedOverview } from "../after-change/pods.ts";
 import { findReached } from "../after-change/reached.ts";
 import type { Deps } from "../deps.ts";
@@ -21,7 +22,8 @@ export function makeStayUp(minUptimeMs = defaultMinUptimeMs): PodWatches["stayUp
     if (minUptimeMs === 0 || outcomes.some(({ kind }) => kind !== "reached")) return outcomes;
     const { plan, execution, createdAt } = request;
     const reached = await findReached(deps.clusters, plan);
-    const unprobed = reached.filter(({ object, startsPods }) => startsPods && mayLackProbe(deps, plan, object));
+    const starting = [...reached.filter(({ startsPods }) => startsPods), ...listBarePods(plan)];
+    const unprobed = starting.filter(({ object }) => mayLackProbe(deps, plan, object));
     let shown: PodsState | undefined;
     const report = (state: PodsState): void => {
       if (shown !== undefined && (shown.hasExited || !state.hasExited)) return;
@@ -39,11 +41,20 @@ export function makeStayUp(minUptimeMs = defaultMinUptimeMs): PodWatches["stayUp
   };
 }
 
+/** The pods that a manifest starts without a workload: by a ReplicaSet, or by themselves. */
+function listBarePods({ goals, isManifest }: Plan): readonly { readonly object: ObjectRef }[] {
+  return goals.flatMap((goal) => {
+    const isPod = goal.kind === "status" && goal.judge === podJudge.name && goal.expected.until === "ready";
+    return isManifest === true && (isPod || goal.kind === "replicas") ? [goal] : [];
+  });
+}
+
 /** Makes no call: the plan has the template, or the watch cache has the pods. */
 function mayLackProbe(deps: Deps, { changes }: Plan, object: ObjectRef): boolean {
   const change = allObjectChanges(changes).findLast((item) => fullName(item.object) === fullName(object));
   const template = podTemplate(change?.after ?? null);
   if (template !== null) return lacksReadinessProbe(template);
+  if (object.kind.kind === "Pod") return lacksReadinessProbe(change?.after ?? null);
   const pods = cachedOverview(deps, object)?.eachPod ?? [];
   return pods.length === 0 || pods.some(({ lacksProbe }) => lacksProbe);
 }
@@ -81,7 +92,7 @@ function uptimeOutcome(states: readonly PodsState[], minUptimeMs: number): GoalO
 }
 
 function problemText({ kind, object }: PodsState, time: string): string | null {
-  const pods = `New pods of ${object === null ? "a workload" : `${object.kind.kind} ${object.name}`}`;
+  const pods = `${object?.kind.kind === "Pod" ? "The containers" : "New pods"} of ${object === null ? "a workload" : `${object.kind.kind} ${object.name}`}`;
   const hint = object === null ? "" : ` To see why: \`/ops diagnose ${typedName(object)}\``;
   switch (kind) {
     case "none":

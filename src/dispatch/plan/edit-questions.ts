@@ -11,7 +11,7 @@ import type { ImpliedQuestion, Place, Question, StepQuestion } from "../../core/
 import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import type { Plan } from "../../core/records/plan.ts";
+import { changedObjects, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
@@ -29,8 +29,21 @@ type Asked = Omit<StepQuestion, "step" | "verbKind">;
 
 /** A question about any other verb is returned as it is. */
 export function withEdits<Q extends Asked>(context: EditContext, question: Q): Q {
+  const { action, plan } = context;
+  if (action.sets !== undefined)
+    return question.verb === action.name ? { ...withReached(context, question), sets: readSets(context) } : question;
+  if (question.verb !== "apply" || plan.affected === undefined) return question;
+
+  // A manifest needs a rule for each restart, and none for applying that workload.
+  const { implied } = withReached(context, question);
+  const written = changedObjects(plan.changes).map(fullName);
+  const own = plan.risks.filter(({ object }) => written.includes(object)).map(({ kind }) => kind);
+  const ofRestarts = question.risks.filter((kind) => !own.includes(kind));
+  return { ...question, implied, cataloguedRisks: [...new Set([...(question.cataloguedRisks ?? []), ...ofRestarts])] };
+}
+
+function withReached<Q extends Asked>(context: EditContext, question: Q): Q {
   const { action, plan, environmentOf } = context;
-  if (action.sets === undefined || question.verb !== action.name) return question;
   const { affected = [] } = plan;
   const args = { ...context.args, ...question.args };
   const runbook = args.runbook === undefined ? {} : { runbook: args.runbook };
@@ -63,7 +76,7 @@ export function withEdits<Q extends Asked>(context: EditContext, question: Q): Q
   }
   // The same `apply` would not have the risks of these workloads, so they must not match a more lenient rule.
   const restricting = affected.some(({ effects }) => effects === undefined) && { cataloguedRisks: question.risks };
-  return { ...question, args, places, implied, sets: readSets(context), ...restricting };
+  return { ...question, args, places, implied, ...restricting };
 }
 
 export const isAt = ({ kind, namespace, name }: Place, object: AffectedWorkload["object"]): boolean =>

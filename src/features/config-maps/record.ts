@@ -40,7 +40,9 @@ export async function record({ deps, id, holder }: HeldRequest, entry: Entry): P
     const execution = request?.execution;
     const isIntent = event?.code === "write.intended";
     const isHeld = execution?.runner === holder.runner && execution.fence === holder.fence;
-    if (request?.state !== "verifying" || !isHeld || (isIntent && deps.clock.now() >= execution.leaseUntil))
+    // A request also waits for its restarts between two of its own writes. It holds no other lock then.
+    const isRunning = request?.state === "verifying" || request?.state === "executing";
+    if (!isRunning || !isHeld || (isIntent && deps.clock.now() >= execution.leaseUntil))
       return refuse("request-over", `This replica no longer runs ${id}.`, requestDetailsHint({ id }));
     const halt = isIntent ? await checkNotHalted(tx, request.requester) : null;
     if (halt !== null) return halt;
@@ -60,7 +62,7 @@ export async function record({ deps, id, holder }: HeldRequest, entry: Entry): P
   return recorded;
 }
 
-/** A restart belongs to the plan's only change, so it has that change's index. */
+/** A restart is none of the plan's changes, and has the index of the first. */
 function buildEvent(request: Request, { fence }: Holder, { code, ...rest }: NonNullable<Entry["event"]>) {
   const outcome = rest.known === undefined ? "ok" : rest.known === "unknown" ? "failed" : "refused";
   const details = { index: 0, fence, ...rest };

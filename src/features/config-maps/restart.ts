@@ -61,7 +61,7 @@ async function send(task: RestartTask, cluster: Cluster, live: Live): Promise<st
   const time = next === from ? formatRestartTime(deps.clock.now() + 2_000) : next;
   const { call } = restartChange(live, time);
   const restart = { object, from, isDone: false };
-  const says = `Restart it for the changed ConfigMap: ${call.method} ${call.path}`;
+  const says = `Restart it for the changed values: ${call.method} ${call.path}`;
   const intended = await record(task, { restart, event: { code: "write.intended", object, says } });
   if (isRefusal(intended)) return intended;
   const checkBeforeSend = async () =>

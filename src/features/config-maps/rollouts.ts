@@ -15,15 +15,16 @@ import { templateImages } from "../../kubernetes/history.ts";
 import { rolloutGoal } from "../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
-import { hasReloaded, reloadsByRestart } from "../../kubernetes/reloader.ts";
+import { hasReloaded, hasReloadedSince, reloadsByRestart } from "../../kubernetes/reloader.ts";
 
 interface WatchContext {
   readonly execution: ExecutionContext;
   readonly request: Request;
   readonly signal: AbortSignal;
   readonly watch: (goal: Goal) => Promise<GoalOutcome>;
-  /** As it is with the new values. */
-  readonly configMap: JsonObject;
+  /** The changed ConfigMaps, as they are with the new values. */
+  readonly configMaps: readonly JsonObject[];
+  readonly hasSecrets: boolean;
 }
 
 /** Reloader reacts within seconds. Any longer, and it does not run or does not watch this namespace. */
@@ -61,7 +62,7 @@ export async function watchOthersRestart(context: WatchContext, user: ConfigUser
 
 /** Returns the object that holds the pod template, once it has the change. An owner has made its change already. */
 async function awaitChange(context: WatchContext, { object, effect, holder }: ConfigUser): Promise<Live | null> {
-  const { execution, request, signal, configMap } = context;
+  const { execution, request, signal, configMaps, hasSecrets } = context;
   const { clock } = execution.deps;
   const ref = holder ?? object;
   // A time of restart has no fractions of a second.
@@ -69,7 +70,7 @@ async function awaitChange(context: WatchContext, { object, effect, holder }: Co
   const isReloaded = (live: Live): boolean =>
     isRollout(ref) && reloadsByRestart(live.object)
       ? Date.parse(lastRestartTime(live)) > since
-      : hasReloaded(live.object, configMap);
+      : configMaps.some((one) => hasReloaded(live.object, one)) || (hasSecrets && hasReloadedSince(live.object, since));
   const until = clock.now() + reloaderWithinMs;
   for (let tries = 0; !signal.aborted; tries += 1) {
     const found = await execution.clusters.get(ref.cluster)?.readToWrite(ref);

@@ -55,7 +55,9 @@ export async function watchGoal(parts: WatchGoalParts, goal: WatchedGoal): Promi
     let waitMs = answer.kind === "answer" ? retryAfterMs(answer) : null;
     if (answer.kind === "answer" && answer.status === 200) {
       const found = goal.kind === "present" ? answer.body : listAt(answer.body, "items")[0];
-      const outcome = evaluateAndReport(isJsonObject(found) ? { ...found, kind: goal.object.kind.kind } : null);
+      const replayed = found === undefined ? await replayEnd(parts, goal, evaluateAndReport) : null;
+      const outcome =
+        replayed ?? evaluateAndReport(isJsonObject(found) ? { ...found, kind: goal.object.kind.kind } : null);
       if (outcome !== null) return outcome;
       const watched = await watchFromVersion(
         parts,
@@ -84,6 +86,16 @@ function firstRequest({ kind, object }: WatchedGoal): {
   };
 }
 
+/** The API server keeps the recent states of an object that is gone, such as a Job with a short time to live. */
+async function replayEnd(
+  parts: WatchGoalParts,
+  goal: WatchedGoal,
+  evaluateAndReport: (object: JsonObject | null) => GoalOutcome | null,
+): Promise<GoalOutcome | null> {
+  if (goal.kind !== "complete" || goal.since === undefined) return null;
+  return (await watchFromVersion(parts, goal, goal.since, evaluateAndReport)).outcome;
+}
+
 async function watchFromVersion(
   parts: WatchGoalParts,
   goal: WatchedGoal,
@@ -99,7 +111,9 @@ async function watchFromVersion(
     opened: () => parts.backOff.reset(),
     event: ({ type, object }) => {
       if (outcome !== null || type === "BOOKMARK") return;
-      outcome = evaluateAndReport(type === "DELETED" ? null : object);
+      // A deletion comes with the last state, which may be the end that is waited for.
+      if (type !== "DELETED" || goal.kind === "complete") outcome = evaluateAndReport(object);
+      if (type === "DELETED") outcome ??= evaluateAndReport(null);
       if (outcome !== null) done.abort();
     },
   });

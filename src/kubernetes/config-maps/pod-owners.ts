@@ -43,7 +43,7 @@ export async function listPodOwners(
   if (gap !== undefined)
     return refuse(
       "not-confirmed",
-      `The bot can't tell who uses the ConfigMaps of ${namespace}. Not read: ${gap}`,
+      `The bot can't tell who uses the ConfigMaps and Secrets of ${namespace}. Not read: ${gap}`,
       "You must be able to list the namespace's workloads, CronJobs, Jobs and pods. Your access: `/ops whoami`",
     );
   const owners: readonly WithObject<PodOwner, ArgoRollout>[] = toPodOwners(lists.flatMap(({ items }) => items));
@@ -52,7 +52,7 @@ export async function listPodOwners(
       return refuse(
         "unsupported-strategy",
         `The bot can't tell which ConfigMaps Rollout ${rollout.ref.name} uses: its workloadRef is no Deployment.`,
-        "Change the ConfigMap with `/ops apply`, and restart its users with `/ops restart`",
+        "Change the ConfigMap with `/ops apply --no-restart`, and restart its users with `/ops restart`",
       );
   return owners;
 }

@@ -8,6 +8,7 @@ import { fluxSync } from "./flux-sync.ts";
 import { argoSync } from "./gitops.ts";
 import { helmReleaseJudge } from "./helm-release.ts";
 import type { Judge } from "./judge.ts";
+import { podJudge } from "./pod.ts";
 import { refreshed } from "./refreshed.ts";
 import { renewed } from "./renewed.ts";
 import { sparkJudge } from "./spark.ts";
@@ -23,4 +24,5 @@ export const judges: readonly Judge[] = [
   sparkJudge,
   autoscalerJudge,
   expanded,
+  podJudge,
 ];

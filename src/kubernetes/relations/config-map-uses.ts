@@ -1,17 +1,22 @@
-// Finds how a pod reads ConfigMaps: which keys, in which way, and without which keys it can't start.
+// Finds how a pod reads ConfigMaps or Secrets: which keys, in which way, and without which keys it can't start.
 
 import type {
+  V1ConfigMap,
   V1ConfigMapKeySelector,
   V1ConfigMapProjection,
   V1Container,
   V1KeyToPath,
   V1PodSpec,
+  V1SecretVolumeSource,
   V1VolumeMount,
 } from "@kubernetes/client-node";
 import { containerEntries } from "../../core/kube/containers.ts";
-import { at, type KubeValue, listAt, textAt } from "../../core/kube/fields.ts";
+import { at, type Kube, type KubeValue, listAt, textAt } from "../../core/kube/fields.ts";
+
+export type SourceKind = "ConfigMap" | "Secret";
 
 export interface Use {
+  /** The name of the ConfigMap, or of the Secret. */
   readonly configMap: string;
   /** The kubelet refreshes only `volume`. All others are read when the container starts. */
   readonly way: "env" | "envFrom" | "volume" | "subPath" | "init container";
@@ -23,25 +28,28 @@ export interface Use {
   readonly required: readonly string[];
 }
 
+export const sourceKind = (source: Kube<V1ConfigMap>): SourceKind =>
+  source.kind === "Secret" ? "Secret" : "ConfigMap";
+
 export const readsKey = ({ keys, overridden = [] }: Use, key: string): boolean =>
   keys === null ? !overridden.includes(key) : keys.includes(key);
 
 /** A volume that no container mounts does not count: the kubelet skips it. */
-export function findUses(podSpec: KubeValue<V1PodSpec> | undefined): readonly Use[] {
+export function findUses(podSpec: KubeValue<V1PodSpec> | undefined, kind: SourceKind = "ConfigMap"): readonly Use[] {
   return containerEntries(podSpec, "init-first").flatMap(({ list, container }) => {
     // A sidecar keeps running, so it sees refreshed files.
     const runsOnce = list === "initContainers" && at(container, "restartPolicy") !== "Always";
     const mounts = listAt(container, "volumeMounts")
-      .flatMap((mount) => findMountUses(podSpec, mount))
+      .flatMap((mount) => findMountUses(podSpec, mount, kind))
       .map((use): Use => (runsOnce && use.way === "volume" ? { ...use, way: "init container" } : use));
-    return [...findVariableUses(container), ...mounts].filter(({ configMap }) => configMap !== "");
+    return [...findVariableUses(container, kind), ...mounts].filter(({ configMap }) => configMap !== "");
   });
 }
 
-function findVariableUses(container: KubeValue<V1Container>): readonly Use[] {
+function findVariableUses(container: KubeValue<V1Container>, kind: SourceKind): readonly Use[] {
   const variables = listAt(container, "env");
   const single = variables.map((variable): Use => {
-    const source = at(variable, "valueFrom", "configMapKeyRef");
+    const source = at(variable, "valueFrom", kind === "Secret" ? "secretKeyRef" : "configMapKeyRef");
     const keys = [textAt(source, "key")];
     return { configMap: textAt(source, "name"), way: "env", keys, required: unlessOptional(source, keys) };
   });
@@ -52,20 +60,28 @@ function findVariableUses(container: KubeValue<V1Container>): readonly Use[] {
   const all = listAt(container, "envFrom").map((source): Use => {
     const prefix = textAt(source, "prefix");
     const overridden = replaced.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
-    const configMap = textAt(source, "configMapRef", "name");
+    const configMap = textAt(source, kind === "Secret" ? "secretRef" : "configMapRef", "name");
     return { configMap, way: "envFrom", keys: null, overridden, required: [] };
   });
   return [...single, ...all];
 }
 
-function findMountUses(podSpec: KubeValue<V1PodSpec> | undefined, mount: KubeValue<V1VolumeMount>): readonly Use[] {
+function findMountUses(
+  podSpec: KubeValue<V1PodSpec> | undefined,
+  mount: KubeValue<V1VolumeMount>,
+  kind: SourceKind,
+): readonly Use[] {
   const volume = listAt(podSpec, "volumes").find((item) => at(item, "name") === at(mount, "name"));
-  const projected = listAt(volume, "projected", "sources").map((item) => at(item, "configMap"));
-  const sources = [at(volume, "configMap"), ...projected];
+  const field = kind === "Secret" ? "secret" : "configMap";
+  const projected = listAt(volume, "projected", "sources").map((item) => at(item, field));
+  const sources: readonly (KubeValue<V1ConfigMapProjection & V1SecretVolumeSource> | undefined)[] = [
+    at(volume, field),
+    ...projected,
+  ];
   const subPath = cleanPath(textAt(mount, "subPath"));
   const way = subPath === "" && textAt(mount, "subPathExpr") === "" ? "volume" : "subPath";
   return sources.map((source): Use => {
-    const configMap = textAt(source, "name");
+    const configMap = textAt(source, "name") || textAt(source, "secretName");
     const items = listAt(source, "items");
     const file = subPath === "" ? null : [subPath];
     if (items.length === 0) return { configMap, way, keys: file, required: unlessOptional(source, file ?? []) };

@@ -13,7 +13,7 @@ const auditDown = refuse("audit-unavailable", "The audit log is unreachable.", "
  * `refusals` hold back the first attempts, and `rollouts` has the outcomes of those that do not succeed. `waits` in the
  * result is what the stored request said that it waited for.
  */
-async function follow(effects, { writes, refusals = [], rollouts = {} } = {}) {
+async function follow(effects, { writes, refusals = [], rollouts = {}, times = 1 } = {}) {
   const left = [...refusals];
   const { stage } = stageWatched({ writes, deps: { checkChangesAllowed: () => left.shift() ?? null } });
   const waits = [];
@@ -21,15 +21,19 @@ async function follow(effects, { writes, refusals = [], rollouts = {} } = {}) {
   const users = Object.entries(effects).map(([name, effect]) => ({ object: workload(name), effect }));
   const watch = async ({ object }) => rollouts[object.name] ?? { kind: "reached", message: "It has rolled out." };
   const goal = { kind: "config", object, keys: ["level"], values: hashValues(after, ["level"]), users, watch };
-  const outcome = await followUsers(stage.acting, goal, {
-    request: stage.stored,
-    signal: new AbortController().signal,
-  });
+  const once = () => followUsers(stage.acting, goal, { request: stage.stored, signal: new AbortController().signal });
+  let outcome = await once();
+  for (let time = 1; time < times; time += 1) outcome = await once();
   return { outcome, waits, sent: stage.sent };
 }
 
 test("a restart waits until the audit log is back", async () => {
   const { outcome, sent } = await follow({ web: "restart" }, { refusals: [auditDown] });
+  assert.deepEqual([outcome.kind, sent], ["reached", ["PATCH"]]);
+});
+
+test("a goal that is watched again restarts nothing again", async () => {
+  const { outcome, sent } = await follow({ web: "restart" }, { writes: [written, written], times: 2 });
   assert.deepEqual([outcome.kind, sent], ["reached", ["PATCH"]]);
 });
 

@@ -53,3 +53,10 @@ test("the audit log tells a restart that was not written from one whose outcome 
     await record(task, { event: { code: "write.failed", object: "web", says: "It failed.", known } });
   assert.deepEqual(audited, ["write.failed refused", "write.failed failed"]);
 });
+
+test("a restart is also recorded while a request waits between its own writes", async () => {
+  const { stage, task } = stageWatched();
+  stage.stored = { ...stage.stored, state: "executing" };
+  for (const entry of [intent, done]) await record(task, entry);
+  assert.deepEqual(stage.stored.execution.restarts, [done.restart]);
+});

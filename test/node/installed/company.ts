@@ -92,7 +92,7 @@ export async function startCompany(t: TestContext, slackOptions: Partial<LocalSl
   /** Asks as Ana, and waits for the result. */
   async function change(command: string, file = ""): Promise<string> {
     await approve(`ana: ${command}`, file);
-    return chat.waitFor(/done and verified|is created\. The bot does not check/i);
+    return chat.waitFor(/done and verified|Job \S+ failed/i);
   }
 
   /** What the running container answers, once the old pods have gone. */

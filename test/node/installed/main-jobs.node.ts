@@ -22,7 +22,7 @@ test("the four main jobs after init", async (t) => {
     }
   });
 
-  await t.test("a kind that is not set up is named, and a Job is only called created", async () => {
+  await t.test("a kind that is not set up is named, and a Job that fails is a failure", async () => {
     const apply = "@countersign apply because we need it < more.yaml";
     for (const kind of ["LimitRange", "ResourceQuota"]) {
       const answer = await say(
@@ -32,7 +32,8 @@ test("the four main jobs after init", async (t) => {
       assert.match(answer, new RegExp(`closed in production: ${kind}s.*init --add kind ${kind}s`, "is"));
     }
     const job = await run(`kubectl -n default create job fails --image ${busybox} --dry-run=client -o yaml -- false`);
-    assert.match(await change(apply, job), /is created. The bot does not check how it runs/);
+    const once = job.replace(/^spec:$/m, "spec:\n  backoffLimit: 0");
+    assert.match(await change(apply, once), /Job fails failed: .* exited with code 1/);
     await run("kubectl -n default delete job fails");
     assert.match(await say("ana: can-i apply"), /all namespaces at once/);
   });

@@ -21,6 +21,10 @@ const formatUser = (user: FoundUser): string =>
 export function formatUsers(users: readonly FoundUser[], change: ConfigChange): readonly string[] {
   if (users.length === 0)
     return [change.keys.length === 0 ? "The cluster has these values, so nothing restarts." : nobodyLine];
+  return [...formatEffects(users, change), ...formatFilesHint(users)];
+}
+
+export function formatEffects(users: readonly FoundUser[], change: Pick<ConfigChange, "isRenamed">): readonly string[] {
   const sentences: Readonly<Record<Exclude<UserEffect, "blocked">, (names: string) => string>> = {
     restart: (names) => `Once the cluster has the values, the bot restarts ${names}.`,
     owner: (names) =>
@@ -39,7 +43,7 @@ export function formatUsers(users: readonly FoundUser[], change: ConfigChange): 
   const blockedLines = [...Map.groupBy(blocked, ({ blocker }) => blocker)].map(
     ([blocker, group]) => `The old values stay in ${formatFew(group.map(formatUser))}. ${blocker}`,
   );
-  return [...lines, ...blockedLines, ...formatFilesHint(users)];
+  return [...lines, ...blockedLines];
 }
 
 const nobodyLine = "No workload or pod mounts these keys or has them as variables, so nothing restarts.";

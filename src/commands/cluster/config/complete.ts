@@ -4,28 +4,26 @@ import { at, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { CompletedDraft, DryRunDraft } from "../../../core/ports/owner.ts";
-import type { ConfigGoal, ConfigUser } from "../../../core/records/config-users.ts";
+import type { ConfigGoal } from "../../../core/records/config-users.ts";
 import { findCommit } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { allObjectChanges, displayedChange, type Goal, objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { hashValues } from "../../../features/config-maps/model/values.ts";
-import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { hasEnded, listPodOwners, type PodOwner } from "../../../kubernetes/config-maps/pod-owners.ts";
 import { applyEdits, isApplied } from "../../../kubernetes/edits.ts";
 import { type Live, readLive, requireCluster } from "../../../kubernetes/live/live.ts";
-import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import { formatFew, formatName, formatOverridden, formatUsers } from "./card.ts";
 import { editedKey } from "./keys.ts";
 import { checkRestartsAll } from "./only-restarts.ts";
 import type { RestartChoice } from "./restart-choice.ts";
-import { planRestarts, restarts } from "./restarts.ts";
+import { checkRestartCount, planRestarts, restarts } from "./restarts.ts";
 import { withKeptValues } from "./undo.ts";
-import { type FoundUser, findOwnUses, findUsers } from "./users.ts";
+import { type FoundUser, findOwnUses, findUsers, toConfigUser } from "./users.ts";
 
 /** Nobody can judge more before approving. */
-const limits = { users: 100, restarts: 30 };
+const maxUsers = 100;
 
 export async function addUsers(
   { draft, changes, clusters }: DryRunDraft & { readonly clusters: Clusters },
@@ -99,19 +97,11 @@ function checkNotRequired(owners: readonly PodOwner[], configMap: Live, removed:
 }
 
 function checkCount(users: readonly FoundUser[], { ref }: Live): Refusal | null {
-  const count = users.filter(({ effect }) => effect === "restart").length;
-  if (users.length > limits.users) {
-    const message = `${users.length} workloads and pods use ${fullName(ref)}, and set config takes ${limits.users}.`;
-    return refuse("over-limit", message, "Send the whole ConfigMap with `/ops apply`");
+  if (users.length > maxUsers) {
+    const message = `${users.length} workloads and pods use ${fullName(ref)}, and set config takes ${maxUsers}.`;
+    return refuse("over-limit", message, "Send the whole ConfigMap with `/ops apply --no-restart`");
   }
-  if (count <= limits.restarts) return null;
-  const message = `${count} workloads would have to restart, and one request restarts at most ${limits.restarts}.`;
-  return refuse("over-limit", message, "Add --restart none, and restart them in steps.");
-}
-
-function toConfigUser({ ref, object, effect, controller, holder }: FoundUser): ConfigUser {
-  const hash = isRollout(ref) && { hash: rolloutState(object).hash };
-  return { object: ref, effect, ...(controller && { controller }), ...(holder && { holder: holder.ref }), ...hash };
+  return checkRestartCount(users, "Add --restart none, and restart them in steps.");
 }
 
 /** It replaces the goals about the same objects: before its restart, a user's last rollout says nothing. */

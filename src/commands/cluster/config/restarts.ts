@@ -13,7 +13,7 @@ import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import { ownerRisks } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import type { Invocation } from "../../../core/records/plan.ts";
-import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
 import { noNeighbours, readNeighbours } from "../../../kubernetes/live/neighbours.ts";
@@ -23,7 +23,7 @@ import { rolloutRestartRisk } from "../../rollouts/argo/restarting.ts";
 import { templateFacts } from "../workloads/template-facts.ts";
 import type { FoundUser } from "./users.ts";
 
-interface PlannedRestarts {
+export interface PlannedRestarts {
   /** Those of the bot and of Reloader. The changes of an owner have their risks already. */
   readonly changes: readonly PreviewedChange[];
   readonly risks: readonly RiskFact[];
@@ -32,6 +32,15 @@ interface PlannedRestarts {
 }
 
 export const restarts = ({ effect }: FoundUser): boolean => ["restart", "owner", "reloader"].includes(effect);
+
+/** Nobody can judge more before approving. */
+const maxRestarts = 30;
+
+export function checkRestartCount(users: readonly FoundUser[], hint: string): Refusal | null {
+  const count = users.filter(({ effect }) => effect === "restart").length;
+  const message = `${count} workloads would have to restart, and one request restarts at most ${maxRestarts}.`;
+  return count > maxRestarts ? refuse("over-limit", message, hint) : null;
+}
 
 export async function planRestarts(
   { clusters, cluster }: { readonly clusters: Clusters; readonly cluster: Cluster },
@@ -81,7 +90,7 @@ async function checkMayRestart(clusters: Clusters, live: Live, context: CommandC
   const previewed = await cluster.preview(call);
   if (!isRefusal(previewed)) return null;
   const why = (previewed.code === "cluster-forbids" ? await cluster.mayWrite(call) : null) ?? previewed;
-  return { ...why, message: `${fullName(live.ref)} uses the ConfigMap, and can't be restarted. ${why.message}` };
+  return { ...why, message: `${fullName(live.ref)} uses the changed values, and can't be restarted. ${why.message}` };
 }
 
 function toAffected({ ref, object }: Live): AffectedWorkload {

@@ -3,19 +3,24 @@
 import { rolloutBlocker } from "../../../changes/drafts/rollout.ts";
 import { at, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import type { UserEffect } from "../../../core/records/config-users.ts";
+import type { ConfigUser, UserEffect } from "../../../core/records/config-users.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
+import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { hasEnded, type PodOwner } from "../../../kubernetes/config-maps/pod-owners.ts";
 import { editsByManifest } from "../../../kubernetes/edits.ts";
 import { controllerReference } from "../../../kubernetes/gitops/claimed-owners.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import { hasOwnPods } from "../../../kubernetes/live/workload-ref.ts";
-import { findUses, readsKey, type Use } from "../../../kubernetes/relations/config-map-uses.ts";
+import { findUses, readsKey, sourceKind, type Use } from "../../../kubernetes/relations/config-map-uses.ts";
 import { isReloadedFor } from "../../../kubernetes/reloader.ts";
 import type { RestartChoice } from "./restart-choice.ts";
 
 export interface ConfigChange {
+  /** For a manifest, it may be a Secret. */
   readonly configMap: Live;
+  /** Reloader restarts nothing for a new object. */
+  readonly isCreated?: boolean;
   /** The keys that get another value in the cluster. */
   readonly keys: readonly string[];
   /** The values go into a ConfigMap with a new name, and this one stays as it is. */
@@ -35,8 +40,13 @@ export interface FoundUser extends PodOwner {
   readonly controller?: string;
 }
 
-export const findOwnUses = ({ template }: PodOwner, { ref }: Live): readonly Use[] =>
-  findUses(template.spec).filter(({ configMap }) => configMap === ref.name);
+export const findOwnUses = ({ template }: PodOwner, { ref, object }: Live): readonly Use[] =>
+  findUses(template.spec, sourceKind(object)).filter(({ configMap }) => configMap === ref.name);
+
+export function toConfigUser({ ref, object, effect, controller, holder }: FoundUser): ConfigUser {
+  const hash = isRollout(ref) && { hash: rolloutState(object).hash };
+  return { object: ref, effect, ...(controller && { controller }), ...(holder && { holder: holder.ref }), ...hash };
+}
 
 /** Sorted, and with one pod for each controller, so that the digest does not depend on pods that come and go. */
 export function findUsers(owners: readonly PodOwner[], change: ConfigChange): readonly FoundUser[] {
@@ -71,7 +81,7 @@ function findOtherCause(owner: PodOwner, change: ConfigChange): "owner" | "reloa
   const path = ref.kind.kind === "CronJob" ? ["spec", "jobTemplate"] : ["spec", "template"];
   const edits = planned && editsByManifest(at(planned.before, ...path), at(planned.after, ...path), []);
   const isByOwner = edits !== undefined && edits.length > 0 && planned?.runsAlready !== true;
-  const isUpdated = change.keys.length > 0 && !change.isRenamed;
+  const isUpdated = change.keys.length > 0 && !change.isRenamed && !change.isCreated;
   const reloads = isUpdated && isReloadedFor(owner, change.configMap.object);
   // A run that Reloader starts must be decided, whatever else changes.
   if (reloads && (!isByOwner || ref.kind.group === "batch")) return "reloader";

@@ -9,6 +9,8 @@ export interface EndFacts {
   readonly hasWarning?: boolean | undefined;
   /** It was written, and the bot tried in vain to read the result back. */
   readonly isReadBackMissing?: boolean;
+  /** It is done, but something that it wrote was not seen to work, such as a Service without endpoints. */
+  readonly isUnverified?: boolean;
   /** For the state `superseded`: what ended the watch of its result. */
   readonly watchEndedBy?: "cancel" | "closed-pull-request" | "later-request";
   /** Its command may still run, and the bot must delete the Job. */

@@ -88,8 +88,11 @@ export type Goal =
   | { readonly kind: "rollout"; readonly object: ObjectRef }
   /** `spec.replicas` and ready replicas are the number. */
   | { readonly kind: "replicas"; readonly object: ObjectRef; readonly replicas: number }
-  /** The Job, the backup or the restore has succeeded. With `validates`, a dataset's name, the Job's result has passed too. */
-  | { readonly kind: "complete"; readonly object: ObjectRef; readonly validates?: string }
+  /**
+   * The Job, the backup or the restore has succeeded. With `validates`, a dataset's name, the Job's result has passed too.
+   * The watcher may add `since`, the version of its write, from which the end of an object that is gone is looked up.
+   */
+  | { readonly kind: "complete"; readonly object: ObjectRef; readonly validates?: string; readonly since?: string }
   /** The object's controller has done what was asked. `judge` names the status reader in src/kubernetes/judges/. */
   | { readonly kind: "status"; readonly object: ObjectRef; readonly judge: string; readonly expected: JsonObject }
   /** The Service's ready endpoints are pods with these labels, and there is at least one. */
@@ -160,6 +163,8 @@ export interface Draft {
   readonly highlights?: readonly string[];
   /** How long the goals may take before the result is "not confirmed". */
   readonly verifyWithinMs: number;
+  /** It applies a manifest: the first goal that fails ends the wait, and each written Service needs endpoints. */
+  readonly isManifest?: true;
   /**
    * A later stage that could not be dry-run yet. It is requested automatically, as a separate request, once this one is
    * done.

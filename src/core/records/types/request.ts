@@ -141,6 +141,8 @@ export interface Execution {
   /** A sentence that says who has asked the executor to stop its SQL. */
   readonly stop?: string;
   readonly restarts?: readonly SentRestart[];
+  /** How the Jobs ended that the cluster deletes by itself, by their full names. */
+  readonly endedJobs?: Readonly<Record<string, { readonly kind: "reached" | "failed"; readonly message: string }>>;
 }
 
 /** Ties a request to the run that it is a step of. */
