@@ -42,6 +42,7 @@ export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Ad
       isNextStep(await deps.store.temporaryChanges.get(request.id), write)
     );
   if (request.state !== "executing") return false;
+  if (isRestartOfUser(request, write)) return true;
   if (request.plan.changes.some((change) => change.kind === "release" && isReleaseWrite(change, write))) return true;
   const unstable = clusterConfig(deps, write.cluster)?.unstablePaths ?? [];
   return objectChanges(request.plan.changes).some((change) => {

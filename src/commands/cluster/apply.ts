@@ -13,7 +13,7 @@ import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { applyChange, type ConflictMode, conflictModes, type PreparedDocument } from "./manifests/apply-object.ts";
 import { fieldRemarks } from "./manifests/field-remarks.ts";
-import { applyGoals } from "./manifests/goals.ts";
+import { manifestGoals } from "./manifests/goals.ts";
 import { checkNoKeptFinalizers } from "./manifests/kept-finalizers.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
 import { checkDuplicates, splitStages } from "./manifests/stages.ts";
@@ -66,6 +66,7 @@ export const apply = defineChange({
     namespace: flag({ usage: "NAMESPACE", summary: "for objects without a namespace" }),
     conflicts: parsedFlag(conflictsParam, readConflicts),
     forceConflicts: onOff("take over the fields that the manifest sets, and remove no other fields of others"),
+    noRestart: onOff("don't restart the workloads that use a changed ConfigMap or Secret"),
   },
   needs: ["clusters", "manifests"],
   observe: async ({ clusters, manifests }, args): Promise<Facts | Refusal> => {
@@ -102,11 +103,11 @@ export const apply = defineChange({
     const highlights = [...kept.map(({ message }) => message), ...differences];
     const changes: ObjectChange[] = changed.map(applyChange);
     const unchangedCount = objects.length - changed.length;
-    const verification = changed.map(applyGoals);
+    const verification = manifestGoals(changed);
     const notes = [
       ...readAs,
       ...hide(remarks.flatMap((part) => part.notes)),
-      ...verification.flatMap((part) => part.notes),
+      ...verification.notes,
       ...(unchangedCount > 0 ? [`Unchanged: ${unchangedCount} of ${objects.length} objects.`] : []),
       ...(later === null
         ? []
@@ -117,7 +118,7 @@ export const apply = defineChange({
     return draft({
       title: applyTitle(changes, cluster),
       changes,
-      goals: verification.flatMap((part) => part.goals),
+      ...verification,
       undo: applyUndo(changed, hide),
       risks: [...changed.flatMap(applyRisks), ...remarks.flatMap((part) => part.risks)],
       notes,
@@ -132,11 +133,13 @@ export const apply = defineChange({
                 cluster,
                 ...(args.namespace === undefined ? {} : { namespace: args.namespace }),
                 ...(args.forceConflicts ? { forceConflicts: "" } : {}),
+                ...(args.noRestart ? { noRestart: "" } : {}),
                 ...(args.conflicts === undefined ? {} : { conflicts: args.conflicts }),
               },
             },
     });
   },
+  complete: async (...given) => (await import("./manifests/restarts.ts")).addRestarts(...given),
 });
 
 function refuseUnchanged(cluster: string, count: number, laterCount: number, differences: readonly string[]): Refusal {

@@ -82,5 +82,7 @@ function goalContent(goal: Goal, changes: readonly PlannedChange[], identities: 
   if (goal.kind === "access") return { kind: goal.kind, object, user: goal.subject.user };
   if (goal.kind !== "config") return { ...goal, object };
   const users = goal.users.map((user) => [user.controller ?? identityFields(user.object, identities), user.effect]);
-  return { ...goal, object, users };
+  const { others = [], ...first } = goal;
+  const further = others.map((other) => ({ ...other, object: identityFields(other.object, identities) }));
+  return { ...first, object, users, ...(further.length > 0 && { others: further }) };
 }
