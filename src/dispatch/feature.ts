@@ -4,11 +4,11 @@ import type { Config } from "../core/config/config.ts";
 import type { HttpHandler, Route, UpgradeHandler } from "../core/http/route.ts";
 import type { RequestId } from "../core/ids.ts";
 import type { Json } from "../core/json/json.ts";
-import type { ObjectRef } from "../core/kube/kube.ts";
+import type { KubeObject, ObjectRef } from "../core/kube/kube.ts";
 import type { Message } from "../core/messages/message.ts";
 import type { Person } from "../core/person.ts";
 import type { Freeze, Question } from "../core/policy/policy.ts";
-import type { Cluster, GoalOutcome } from "../core/ports/clusters.ts";
+import type { Cluster, Clusters, GoalOutcome } from "../core/ports/clusters.ts";
 import type { Effect } from "../core/ports/effects.ts";
 import type { ChatEvent } from "../core/ports/incident-channels.ts";
 import type { Ports } from "../core/ports/index.ts";
@@ -123,6 +123,15 @@ export interface Feature {
    */
   readonly confirm?: (deps: Deps, request: Request) => Promise<Refusal | InTransition | null>;
   readonly temporaryChanges?: TemporaryChangeHooks;
+  /**
+   * Renders a workload from each commit that its app may deploy next. Resolves to null if it has no access to that source.
+   * Without it, the suspension after a rollback never ends by itself.
+   */
+  readonly renderSource?: (
+    deps: Deps,
+    clusters: Clusters,
+    workload: ObjectRef,
+  ) => Promise<readonly KubeObject[] | Refusal | null>;
   /** Required if the feature stores a cluster's name in a lasting record. */
   readonly clusterRecords?: ClusterRecordHooks;
 

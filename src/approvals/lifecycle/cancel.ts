@@ -70,7 +70,7 @@ export function cancel(
     const closesPull = awaitsMerge(request) && request.plan.end !== undefined;
     const endFacts: EndFacts = { watchEndedBy: closesPull ? "closed-pull-request" : "cancel" };
     const message = closesPull
-      ? `${by.name} closed the pull request. Fix Git before the suspension ends, or the app undoes the rollback.`
+      ? `${by.name} closed the pull request. The app stays suspended until Git is fixed.`
       : `watching ended by ${by.name}`;
     const next: Request = { ...request, state: "superseded", endedAt: now, says: message, endFacts };
     return {

@@ -56,6 +56,7 @@ export function planParts(plan: Plan, introduction: readonly Piece[] = []): read
   const common = findCommonRisks(plan);
   const open = shownRisks(plan).filter((risk) => risk.isKnown !== true && !common.has(risk));
   const parts: Piece[] = [
+    ...warningParts(plan),
     ...riskPartsAround(open, introduction),
     ...accessParts(plan),
     ...changeParts(plan.changes),
@@ -77,6 +78,9 @@ export function planParts(plan: Plan, introduction: readonly Piece[] = []): read
 export function notRestoredParts({ notRestored = [] }: Plan): readonly Piece[] {
   return notRestored.map((message) => ({ kind: "text", icon: "warn", text: [message] }));
 }
+
+export const warningParts = ({ warning }: Plan): readonly Piece[] =>
+  warning === undefined ? [] : [{ kind: "text", icon: "warn", text: [warning] }];
 
 export function highlightParts({ highlights = [] }: Plan): readonly Piece[] {
   return highlights.length === 0 ? [] : [{ kind: "text", text: [highlights.join("\n")] }];
@@ -240,6 +244,7 @@ export function ticketSpan({ id, url }: Ticket): Span {
 export function formatState(request: Request): string {
   const { alreadyDone } = request;
   if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
+  if (isOverwritten(request)) return "was done, and then overwritten";
   if (request.state === "done" && request.plan.changes.some(isHttpCall)) return "was answered, not read back";
   if (request.state === "done" && (request.endFacts?.isUnverified || startsUnwatchedRun(request.plan)))
     return "is done";
@@ -280,7 +285,11 @@ function hasSqlWarning({ state, plan, execution, endFacts, says }: Request): boo
   return (endFacts?.hasWarning ?? execution?.steps[0]?.hasWarning ?? readOldEndFacts(says).hasWarning) === true;
 }
 
-export const stateIcon = (request: Request): Icon => (hasSqlWarning(request) ? "warn" : stateIcons[request.state]);
+const isOverwritten = ({ state, afterChange }: Request): boolean =>
+  state === "done" && afterChange?.overwrittenAt !== undefined;
+
+export const stateIcon = (request: Request): Icon =>
+  hasSqlWarning(request) || isOverwritten(request) ? "warn" : stateIcons[request.state];
 
 const stateIcons = {
   planned: "wait",

@@ -50,10 +50,11 @@ export const suspend = defineChange({
     return { app, suspendable: await readSuspendable(clusters, app, await pastChanges.held()) };
   },
   decide: ({ app, suspendable }, args, { isAhead }) => {
-    const end = planSuspension(app, suspendable, { afterMs: args.for ?? hourMs, isAhead: isAhead === true });
+    const afterMs = args.for ?? hourMs;
+    const end = planSuspension(app, suspendable, { afterMs, isAhead: isAhead === true });
     if (isRefusal(end)) return end;
     return draft({
-      title: `Suspend ${formatApp(app)} for ${formatDuration(end.afterMs)}`,
+      title: `Suspend ${formatApp(app)} for ${formatDuration(afterMs)}`,
       changes: [appPatch(app, fieldPatch(end.field, end.during))],
       goals: [{ kind: "present", object: app.ref }],
       undo: {

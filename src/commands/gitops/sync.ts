@@ -29,7 +29,7 @@ export const sync = defineChange({
     { group: appKinds.argo.group, resource: "appprojects", verbs: ["get"] },
   ],
   summary: "Sync an Argo CD or Flux app now",
-  examples: ["sync website", "sync website --to 4f2a9c1 for 1h"],
+  examples: ["sync website", "sync website --to 4f2a9c1"],
   params: {
     target: appParam,
     to: flag({

@@ -51,13 +51,17 @@ export const unsuspend = defineChange({
     const effect = isSet
       ? "It resets the sync policy of its apps, which ends their suspensions."
       : "It deploys what its source holds now, and may revert manual changes.";
+    const rollbackLines =
+      held?.hold === undefined
+        ? []
+        : ["It was suspended after a rollback. If its source is not fixed, the bad release returns."];
     return draft({
       title: `End the suspension of ${formatApp(app)}`,
       changes: [boundToSource(appPatch(app, fieldPatch(field, recorded?.before ?? null)), app, "automatic sync")],
       goals: [{ kind: "present", object: app.ref }],
       undo: { kind: "command", invocation: { verb: "suspend", args: { target: name } }, says: "Suspend it for 1h" },
       notes: [deploysNote(app)],
-      highlights: [...destinationLines(app), effect, ...outOfSyncLines(app)],
+      highlights: [...destinationLines(app), effect, ...rollbackLines, ...outOfSyncLines(app)],
       alsoDecidedAs: equivalentApplies(app),
     });
   },

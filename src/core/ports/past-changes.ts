@@ -23,7 +23,7 @@ export interface PastChange {
 }
 
 /** A field that the bot has changed for a time, and will put back. */
-export type HeldField = Pick<TemporaryChange, "object" | "field" | "before" | "during">;
+export type HeldField = Pick<TemporaryChange, "object" | "field" | "before" | "during" | "hold">;
 
 export interface PastChanges {
   /** Lists the requests that wrote all their changes, newest first. `object` is a full name. */

@@ -25,6 +25,8 @@ export interface AfterChange {
    * had room.
    */
   readonly ownFailureAt?: number | undefined;
+  /** When a check found that a later write had replaced one of its values. Its own undo or return does not count. */
+  readonly overwrittenAt?: number;
   /** When the requester was told that it is better. */
   readonly toldBetterAt?: number;
   /** With an armed undo: since when no check is possible, because nothing is known about the requester. */

@@ -67,7 +67,8 @@ export function changesOnlySettings({ changes }: { readonly changes: readonly Ch
 }
 
 /** Returns a plan's notes and highlights as one list, without its changes and risks. */
-export const planRemarks = ({ notRestored = [], highlights = [], notes }: Plan): readonly string[] => [
+export const planRemarks = ({ warning, notRestored = [], highlights = [], notes }: Plan): readonly string[] => [
+  ...(warning === undefined ? [] : [warning]),
   ...notRestored,
   ...highlights,
   ...notes,

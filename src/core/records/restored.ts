@@ -9,6 +9,8 @@ export interface RestoredRevision {
   readonly revision: number;
   /** The name of its ReplicaSet or ControllerRevision. A rollback changes the revision number, but not this name. */
   readonly name: string;
+  /** The name of the revision that ran before the rollback. */
+  readonly replaces?: string | undefined;
 }
 
 export interface Restores extends RestoredRevision {

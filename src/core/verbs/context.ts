@@ -58,6 +58,8 @@ export interface CommandContext {
   readonly withoutFetch?: string;
   /** For a caller that tries the other ways itself: only this owner is asked to plan the verb's edits. */
   readonly owner?: "cluster" | "git" | "helm";
+  /** For a rollback in the cluster: also suspend the app that would revert it. */
+  readonly suspendsApp?: true;
   /** The edited object as its owner has it. The verb takes these values as the present ones. */
   readonly declared?: Declared;
   /** The change is a step of a runbook or a schedule. */

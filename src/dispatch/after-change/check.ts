@@ -11,6 +11,7 @@ import { checkWorkload } from "./check-workload.ts";
 import { type CheckedRequest, concludeCheck } from "./conclude.ts";
 import { type CheckTiming, type Finding, unknownFinding, withNote } from "./finding.ts";
 import { nextVerdict, toVerdict } from "./next-verdict.ts";
+import { findOverwrite } from "./overwritten.ts";
 import { pauseUpdate } from "./pause.ts";
 import type { CheckUpdate } from "./record.ts";
 import { checkWindowEnd } from "./schedule.ts";
@@ -51,9 +52,10 @@ export async function checkChange(deps: Deps, request: CheckedRequest): Promise<
   const checks = await Promise.all(written.map((one) => checkWorkload(deps, one, { request, person, moment })));
   const held = checks.filter(({ standing }) => standing === "holds" || standing === "partly-replaced");
   const isChanged = checks.some(({ standing }) => standing === "replaced" || standing === "partly-replaced");
-  if (isChanged && held.length === 0) return { closedAt: now, ...asChanged(shown, now) };
+  const overwritten = findOverwrite(request, checks, now);
+  if (isChanged && held.length === 0) return { closedAt: now, ...overwritten, ...asChanged(shown, now) };
 
-  const update = { ...closing, ...(await concludeCheck(deps, held, { request, person, moment })) };
+  const update = { ...closing, ...overwritten, ...(await concludeCheck(deps, held, { request, person, moment })) };
   if (!isChanged) return update;
   // What is left of the change is still checked, but its undo would take back the later write.
   if (update.verdict !== undefined) return { ...update, verdict: { ...update.verdict, isChangedSince: true } };

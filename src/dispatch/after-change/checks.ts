@@ -112,6 +112,8 @@ export function makeChangeChecks(deps: Deps, diagnose: DiagnoseAs): RunningCheck
 /** Whether a later request replaced all that it wrote. If the card has nothing to correct, the job can report that later. */
 function isOvertaken(earlier: Request, later: Request): boolean {
   const { afterChange, state, autoUndo } = earlier;
+  // Somebody else's request is reported to the earlier requester at once.
+  if (earlier.requester.userId !== later.requester.userId) return false;
   if (state !== "done" || afterChange === undefined || (afterChange.verdict ?? autoUndo) !== undefined) return false;
   return afterChange.workloads.every(({ object }) => {
     if (!later.afterChange?.workloads.some((other) => other.object.name === object.name)) return false;

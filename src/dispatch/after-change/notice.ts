@@ -5,7 +5,7 @@ import type { ChangeVerdict } from "../../core/records/after-change.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import { isApprovedWithRun, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
-import { improvementMessage, suspectedMessage, troubleMessage } from "../render/after-change.ts";
+import { improvementMessage, overwrittenMessage, suspectedMessage, troubleMessage } from "../render/after-change.ts";
 import { cardKey } from "../request/card-key.ts";
 import { undoCommand } from "../request/messages.ts";
 
@@ -23,6 +23,9 @@ export const suspectedNotice = (deps: Deps, request: Request): OutboxMessage =>
 
 export const improvementNotice = (request: Request, verdict: ChangeVerdict): OutboxMessage =>
   toRequester(request, verdict.kind, improvementMessage(request, verdict, isAskedAtCard(request)));
+
+export const overwrittenNotice = (request: Request, writer: string): OutboxMessage =>
+  toRequester(request, "overwritten", overwrittenMessage(request, writer));
 
 const isAskedAtCard = ({ askedIn, card }: Request): boolean => askedIn.channelId === card.channelId;
 

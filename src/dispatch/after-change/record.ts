@@ -6,18 +6,22 @@ import type { Attachment } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AfterChange, ChangeVerdict } from "../../core/records/after-change.ts";
 import { changeStartedAt, isApprovedWithRun, type Request } from "../../core/records/request.ts";
+import type { Write } from "../../core/records/workload-history.ts";
 import { undoJob } from "../auto-undo/record.ts";
 import type { Deps } from "../deps.ts";
 import { onChecked } from "../hooks.ts";
 import { buildCard } from "../request/messages.ts";
 import { isTrouble } from "./attribute.ts";
 import { improvementNotice, suspectedNotice, troubleNotice } from "./notice.ts";
+import { reportOverwrite } from "./overwritten.ts";
 
 /** The parts that changed. With `closedAt`, the check is over. */
 export type CheckUpdate = Partial<
-  Pick<AfterChange, "verdict" | "ownFailureAt" | "closedAt" | "pausedSince" | "pausedMs">
+  Pick<AfterChange, "verdict" | "ownFailureAt" | "overwrittenAt" | "closedAt" | "pausedSince" | "pausedMs">
 > & {
   readonly plot?: Attachment;
+  /** With `overwrittenAt`: the later writes. */
+  readonly overwrittenBy?: readonly Write[];
 };
 
 /**
@@ -27,7 +31,7 @@ export type CheckUpdate = Partial<
 export async function recordCheck(
   deps: Deps,
   read: Request,
-  { plot, verdict: judged, ...more }: CheckUpdate,
+  { plot, overwrittenBy, verdict: judged, ...more }: CheckUpdate,
 ): Promise<Request | null> {
   const { id } = read;
   const stored = await deps.store.transact(async (tx) => {
@@ -47,6 +51,7 @@ export async function recordCheck(
     if (next.afterChange?.pausedSince !== before.pausedSince)
       await tx.outbox.put(buildCard(deps, next, { halted: null }));
     if (verdict !== undefined || more.closedAt !== undefined) await onChecked(deps, tx, next);
+    if (overwrittenBy !== undefined) await reportOverwrite(deps, tx, next, overwrittenBy);
     if (verdict === undefined) return next;
     if (needsNotice(next, before.verdict)) await notifyOfTrouble(deps, tx, next);
     // A step of a run has no card.

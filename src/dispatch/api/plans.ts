@@ -11,6 +11,7 @@ export type { EditPlanning } from "../plan/plan-input.ts";
 export { noSuchSystem, type PlanInput, preparePlan } from "../plan/prepare.ts";
 export { ReadsOnce } from "../plan/reads-once.ts";
 export { asNewlyKnown } from "../plan/rollout-goals.ts";
+export { planAppSuspension } from "../plan/suspend-app.ts";
 export { throughRollouts } from "../plan/through-rollouts.ts";
 export { findTokenObject } from "../plan/token-right.ts";
 export { withoutSecrets } from "../plan/without-secrets.ts";

@@ -25,8 +25,6 @@ import { asSuspend, firstToSuspend, suspendCommand } from "../../kubernetes/live
 import { mergedValues } from "../../kubernetes/merge-patch.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 
-/** A change that lasts longer can still help, so it only gets a note. */
-const refusedWithinMs = 60_000;
 const concurrency = 8;
 
 /** A note, a line that the card shows at once, or a refusal. */
@@ -35,13 +33,16 @@ type Answer = string | { readonly highlight: string } | Refusal;
 /** Lines for the card, or the refusal of a change that would provably not last. */
 export async function askOwners(
   clusters: Clusters,
-  { changes, risks, offer }: Pick<Plan, "changes" | "risks" | "offer">,
+  { changes, risks, offer, end, warning }: Pick<Plan, "changes" | "risks" | "offer" | "end" | "warning">,
   commandContext: CommandContext,
 ): Promise<Readonly<Record<"notes" | "highlights", readonly string[]>> | Refusal> {
   // An earlier step of the run may suspend the owner, and a plan with a commit does that itself.
   if (commandContext.isAhead === true || findCommit(changes) !== undefined) return { notes: [], highlights: [] };
   const objects = objectChanges(changes);
-  const claimed = objects.filter(
+  // A rollback's warning says when it is reverted. After its suspension, only that can be reverted.
+  const suspendsFirst = end !== undefined && end.afterMs === undefined;
+  const exposed = warning === undefined ? objects.slice(0, suspendsFirst ? 1 : undefined) : [];
+  const claimed = exposed.filter(
     ({ before, object, call }) =>
       before !== null &&
       !isEviction(call) &&
@@ -126,7 +127,7 @@ async function checkOwner(owned: OwnedEdit): Promise<readonly Answer[]> {
   const withinMs = correctsWithinMs(app.object, now);
   const when = withinMs ? `within ${formatDuration(withinMs)}` : null;
   const howToKeep = owned.offersCommit ? "" : ` To keep it, change ${source}.`;
-  if (withinMs === null || withinMs > refusedWithinMs || (await mayHoldBack(owned)))
+  if (withinMs === null || (await mayHoldBack(owned)))
     return [`${title} may revert this ${when ?? "at its next sync"}.${howToKeep}`];
   const first = await owned.first();
   const name = fullName(edit.ref);

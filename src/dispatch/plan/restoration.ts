@@ -54,10 +54,11 @@ export async function withRestoration(clusters: Clusters, plan: Plan, restores: 
 }
 
 /** A plan is stored and shown, and a template may hold secrets. */
-const storedRestoration = (restores: Restores | undefined): Pick<Plan, "restored"> =>
-  restores === undefined
-    ? {}
-    : { restored: { object: restores.object, revision: restores.revision, name: restores.name } };
+function storedRestoration(restores: Restores | undefined): Pick<Plan, "restored"> {
+  if (restores === undefined) return {};
+  const { object, revision, name, replaces } = restores;
+  return { restored: { object, revision, name, ...(replaces !== undefined && { replaces }) } };
+}
 
 /** null where the plan has no preview of the workload. A commit outlasts a direct change that comes before it. */
 function resultingTemplate({ changes }: Plan, restores: Restores): JsonObject | null {

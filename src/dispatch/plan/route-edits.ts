@@ -9,6 +9,7 @@ import { type Draft, objectChanges } from "../../core/records/plan.ts";
 import { detailOf, isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { applyEdits, isApplied, valueAt } from "../../kubernetes/edits.ts";
+import { makeRollbackLast } from "./lasting-rollback.ts";
 import type { PlanInput } from "./plan-input.ts";
 import { noSuchCluster } from "./preview.ts";
 import { withChangedRollouts } from "./rollout-goals.ts";
@@ -24,7 +25,8 @@ export async function routeEdits(
   input: RouteInput,
   direct: DryRunDraft | Refusal,
 ): Promise<DryRunDraft | Refusal> {
-  const routed = await offerToOwners(ports, input, direct);
+  const offered = await offerToOwners(ports, input, direct);
+  const routed = await makeRollbackLast(ports.clusters, offered, input.commandContext);
   if (isRefusal(routed) || input.action.complete === undefined) return routed;
   const facts = { ...routed, clusters: ports.clusters };
   const completed = await input.action.complete(facts, input.args, input.commandContext);

@@ -22,7 +22,8 @@ const icons: Readonly<Record<ChangeVerdict["kind"], Icon>> = {
 export function verdictParts(request: Request): readonly Part[] {
   const verdict = request.afterChange?.verdict;
   if (verdict === undefined) return [];
-  const icon = verdict.isUnfixed ? "warn" : icons[verdict.kind];
+  const isPast = verdict.kind === "better" && request.afterChange?.overwrittenAt !== undefined;
+  const icon = verdict.isUnfixed || isPast ? "warn" : icons[verdict.kind];
   // People outside a private incident have copies of its cards.
   const suspects = suspectsIn(verdict.suspects ?? [], request.directTo === undefined ? request.card.channelId : null);
   return [
@@ -121,5 +122,15 @@ export function suspectedMessage({ id, requester, plan }: Request, undoCommand: 
   return message(`Trouble after ${id}: ${plan.title}`, [
     { kind: "text", icon: "warn", text },
     ...buttonRow(undoCommand === null ? [] : [{ action: "run-command", label: "Plan the undo", value: undoCommand }]),
+  ]);
+}
+
+export function overwrittenMessage({ id, requester, plan }: Request, writer: string): Message {
+  const text = [person(requester.userId), " ", code(id), ` ${plan.title}. ${writer} has overwritten this change.`];
+  const target = plan.restored?.object ?? changedObjects(plan.changes)[0];
+  const value = target && `changes ${typedName(target)}`;
+  return message(`${id} was overwritten: ${plan.title}`, [
+    { kind: "text", icon: "warn", text },
+    ...buttonRow(value === undefined ? [] : [{ action: "run-command", label: "Show what changed", value }]),
   ]);
 }

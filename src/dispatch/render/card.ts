@@ -14,6 +14,7 @@ import {
   stateIcon,
   stepParts,
   undoText,
+  warningParts,
 } from "../../changes/render/request.ts";
 import { calledText, pagedParts, remindButtons, voteButtons } from "../../changes/render/review.ts";
 import { commonRiskParts, riskPartsAround } from "../../changes/render/risks.ts";
@@ -88,6 +89,7 @@ export function requestCard(facts: CardFacts): Message {
       icon: stateIcon(request),
       text: undoes ? `Undo of ${undoes.request}: ${plan.title}` : cardTitle(plan),
     },
+    ...warningParts(plan),
     ...(isOver(request) ? finishedParts(facts) : openParts(facts)),
     ...pagedParts(request),
     ...buttonParts(facts),
@@ -356,6 +358,7 @@ export function resultMessage(request: Request, undoCommand: string | null): Mes
   const text = [requesterInResult(request), " ", code(request.id), " ", ...resultText(request)];
   const parts: Part[] = [
     { kind: "text", icon: stateIcon(request), text },
+    ...(request.state === "done" ? warningParts(request.plan) : []),
     ...leftCommitParts(request),
     ...unusualStepParts(request),
   ];

@@ -1,7 +1,7 @@
 // Renders a plan for the vote form and the break-glass form: its risks, all that it changes, and what comes with it.
 
 import { plannedUndoParts } from "../../changes/render/auto-undo.ts";
-import { highlightParts, notRestoredParts } from "../../changes/render/request.ts";
+import { highlightParts, notRestoredParts, warningParts } from "../../changes/render/request.ts";
 import { commonRiskParts, riskPartsAround, shortenedRisks } from "../../changes/render/risks.ts";
 import { plannedReturnParts } from "../../changes/render/timed-edit.ts";
 import { type PagedParts, wholePlan } from "../../changes/render/whole-plan.ts";
@@ -24,6 +24,7 @@ export function formPlan(plan: Plan, { open, common }: SortedRisks, introduction
   const start = plan.notBefore === undefined ? [] : ["Planned start: ", time(plan.notBefore)];
   return {
     parts: [
+      ...warningParts(plan),
       ...riskPartsAround(open, introduction),
       ...(start.length === 0 ? [] : [{ kind: "text", text: start } as const]),
       ...canaryParts(plan),

@@ -50,7 +50,7 @@ export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
     held: async () =>
       (await deps.store.temporaryChanges.all())
         .filter((temporary) => temporary.write !== "none" && temporary.outcome === null && !isUnsuspended(temporary))
-        .map(({ object, field, before, during }) => ({ object, field, before, during })),
+        .map(({ object, field, before, during, hold }) => ({ object, field, before, during, ...(hold && { hold }) })),
   };
 }
 

@@ -20,6 +20,13 @@ const fieldText = ({ field, object, canary }: TemporaryChange): string =>
 const beforeText = ({ before, canary }: TemporaryChange): string =>
   canary === undefined ? JSON.stringify(before) : splitText(before);
 
+function undoneText(temporary: TemporaryChange): string {
+  if (temporary.canary !== undefined) return `The weights are back at ${beforeText(temporary)}.`;
+  if (temporary.hold !== undefined)
+    return `${temporary.object.name} syncs by itself again: its source no longer has the release that was rolled back.`;
+  return `Undone and verified: ${fieldText(temporary)} is back at ${beforeText(temporary)}.`;
+}
+
 export async function recordIntent(deps: Deps, temporary: TemporaryChange): Promise<TemporaryChange> {
   await whileOpen(deps, temporary, async (current, tx) => {
     if (current.isUndoing) return;
@@ -32,10 +39,7 @@ export async function recordIntent(deps: Deps, temporary: TemporaryChange): Prom
 
 export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: TemporaryChangeOutcome): Promise<void> {
   const usual = {
-    undone:
-      temporary.canary !== undefined
-        ? `The weights are back at ${beforeText(temporary)}.`
-        : `Undone and verified: ${fieldText(temporary)} is back at ${beforeText(temporary)}.`,
+    undone: undoneText(temporary),
     changed: `Somebody changed ${fieldText(temporary)}, so the bot leaves it as it is.`,
     gone: `${fullName(temporary.object)} was deleted, so there is nothing to undo.`,
     "never-made": `${fullName(temporary.object)} is unchanged, so there is nothing to undo.`,
@@ -98,7 +102,7 @@ function whileOpen(
   });
 }
 
-function buildEvent(
+export function buildEvent(
   code: `undo.${"intended" | "ended" | "delayed"}` | "canary.passed",
   { id, object, drill }: TemporaryChange,
   message: string,

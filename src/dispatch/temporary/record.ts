@@ -7,13 +7,14 @@ import type { Person } from "../../core/person.ts";
 import type { RowReads } from "../../core/ports/rows.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import { findCommit } from "../../core/records/git.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
 import type { TemporaryChange } from "../../core/records/temporary-change.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { isSuspendable } from "../../kubernetes/gitops/app.ts";
 import type { Deps } from "../deps.ts";
 import { onTemporaryChange } from "../hooks.ts";
+import { listRecentRollbacks, noteRollback } from "./rollbacks.ts";
 
 export const temporaryChangeJob = (id: RequestId, dueAt: number): Job => ({
   id: `timed:${id}`,
@@ -50,9 +51,11 @@ export async function checkNoTemporaryChange(
 export async function storeTemporaryChange(
   deps: Deps,
   tx: Tx,
-  { id, plan, askedIn }: Request,
+  request: Request,
   person: Person,
 ): Promise<Refusal | null> {
+  await noteRollback(tx, request);
+  const { id, plan, askedIn } = request;
   const { end, drill, title } = plan;
   if (end === undefined) return null;
   const [change] = objectChanges(plan.changes);
@@ -61,15 +64,18 @@ export async function storeTemporaryChange(
   const taken = await checkNoTemporaryChange(tx.temporaryChanges, object, id);
   if (taken !== null) return taken;
   const now = deps.clock.now();
+  const isSuspension = isSuspendable(object.kind);
+  const hold = { rollbacks: [id], checkedAt: 0, why: "", toldAt: now, reminders: 0 };
   await tx.temporaryChanges.put({
     ...end,
     id,
     // People must not read that the rest of the plan was undone.
-    title: findCommit(plan.changes) === undefined ? title : `Suspend ${object.name} until Git has the change`,
+    title: isSuspension && plan.changes.length > 1 ? `Suspend ${object.name}` : title,
     object,
     call,
     channelId: askedIn.channelId,
-    endsAt: now + end.afterMs,
+    ...(end.afterMs === undefined ? { hold } : { endsAt: now + end.afterMs }),
+    ...(isSuspension && { unexamined: end.afterMs === undefined ? [] : await listRecentRollbacks(tx.requests) }),
     write: "none",
     ending: null,
     isUndoing: false,
@@ -98,8 +104,7 @@ export async function syncTemporaryChange(deps: Deps, tx: Tx, request: Request):
   const temporary = request.plan.end === undefined ? null : await tx.temporaryChanges.get(request.id);
   if (temporary === null) return;
   const write = writeByStepState[request.execution?.steps.findLast(({ index }) => index === 0)?.state ?? "not-started"];
-  // An app that is resumed before it has the commit would undo the rollback.
-  const isReplaced = request.state === "superseded" && findCommit(request.plan.changes) === undefined;
+  const isReplaced = request.state === "superseded" && temporary.hold === undefined;
   // A canary runs only as long as its request.
   const isCutShort = isReplaced || (isOver(request) && (write !== "made" || temporary.canary !== undefined));
   if (isCutShort) return endEarly(deps, tx, { ...temporary, write }, "Its request did not finish.");
@@ -142,6 +147,6 @@ export async function checkTimeNotOver(
 ): Promise<Refusal | null> {
   if (plan.end === undefined || execution === null) return null;
   const temporary = await store.temporaryChanges.get(id);
-  if (temporary?.ending === null && clock.now() < temporary.endsAt) return null;
+  if (temporary?.ending === null && clock.now() < (temporary.endsAt ?? Infinity)) return null;
   return refuse("expired", "The time of this change is over.", `See what happened: \`/ops audit ${id}\``);
 }

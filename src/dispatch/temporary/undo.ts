@@ -1,4 +1,5 @@
 // Restores the field of a temporary change. It asks no policy or directory, and no halt or freeze stops it.
+// After a rollback, `hold.ts` decides first whether a suspension may end.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";

@@ -135,11 +135,15 @@ function toTemporaryThing(grant: Grant): ExpiringItem {
 async function listTemporaryChanges({ store }: Deps): Promise<readonly ExpiringItem[]> {
   return (await store.temporaryChanges.all())
     .filter((temporary) => temporary.outcome === null && !isUnsuspended(temporary))
-    .map(({ id, title, trouble, ending, endsAt, as }) => ({
+    .map(({ id, title, trouble, ending, endsAt = null, hold, as }) => ({
       id,
       userId: as.person.account.userId,
       from: null,
-      until: ending?.at ?? endsAt,
-      what: trouble === null ? title : `${title} (NOT undone yet: ${trouble.says})`,
+      until: ending?.at ?? (hold === undefined ? endsAt : null),
+      what: [
+        title,
+        ...(hold === undefined ? [] : ["(stays suspended after a rollback)"]),
+        ...(trouble === null ? [] : [`(NOT undone yet: ${trouble.says})`]),
+      ].join(" "),
     }));
 }

@@ -21,6 +21,10 @@ export const gitFeature: Feature = {
     };
     return () => ({ gitOwner, commitUndos });
   },
+  renderSource: async (deps, ...workload) =>
+    deps.systems.repositories().length === 0
+      ? null
+      : (await import("./plan/render-source.ts")).renderSource(deps, ...workload),
   checkStart: checkOwnRight,
   async applyChange(execution, request, { change, ...step }) {
     if (change.kind !== "commit") return null;

@@ -70,10 +70,11 @@ async function planWithoutWaiting(
     return easier === null ? { invoked, plan } : withRemark(easier, why);
   }
 
-  // A way that Argo CD would revert is refused. Flux reverts any at its next interval.
+  // A way that Argo CD would revert is refused. Flux reverts any that does not suspend it.
   const other = await planWithoutGit({ ...rollback, invoked: committed.invoked });
   const apps = commitOf(committed)?.apps ?? [];
-  const lasts = apps.every(({ app }) => app.kind.group === "argoproj.io");
+  const suspends = !isRefusal(other.plan) && other.plan.end !== undefined;
+  const lasts = suspends || apps.every(({ app }) => app.kind.group === "argoproj.io");
   return lasts && (await findObstacle(rollback, other)) === null ? withRemark(other, why) : committed;
 }
 

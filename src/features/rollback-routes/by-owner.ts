@@ -22,6 +22,7 @@ import {
   rollbackVerb,
   withContext,
 } from "./rollback.ts";
+import { planWithSuspension } from "./with-suspension.ts";
 
 export async function planForRollout(rollback: Rollback): Promise<TypedPlan> {
   const { planner, invoked, ref } = rollback;
@@ -31,15 +32,17 @@ export async function planForRollout(rollback: Rollback): Promise<TypedPlan> {
   const change = { object: ref, operation: "update", before: live.object, after: live.object } as const;
   const places = placesOfChange(change, placeContext(planner.deps).environmentOf(ref.cluster));
   const route = rolloutRollbackRoute(live.object, ref, invoked.invocation.args.to);
-  return planThrough(rollback, route, { places, risks: [] });
+  const plan = (next: Rollback): Promise<TypedPlan> => planThrough(next, route, { places, risks: [] });
+  return planWithSuspension(rollback, await plan(rollback), plan);
 }
 
 /** `plain` is the rollback of the workload alone. It stays if nobody owns the workload. */
 export async function planWithoutCommit(rollback: Rollback, plain: Plan | Refusal): Promise<TypedPlan> {
   const { invoked, ref } = rollback;
   const route = isOwned(plain) ? await findRoute(rollback) : null;
-  if (route === null) return { invoked, plan: plain };
-  if (route.command === null) return { invoked, plan: withoutOwner(plain, route.because) };
+  if (route === null) return { invoked, plan: await planInCluster(rollback, plain) };
+  if (route.command === null)
+    return { invoked, plan: withoutOwner(await planInCluster(rollback, plain), route.because) };
 
   // The policy is asked about what the plain rollback would do, even if the owner would revert that.
   const simulated = isRefusal(plain) ? await planRollback(withContext(rollback, { isAhead: true })) : plain;
@@ -51,7 +54,14 @@ export async function planWithoutCommit(rollback: Rollback, plain: Plan | Refusa
 
   const obstacle = findUncovered(ref, routed) ?? (await findObstacle(rollback, routed));
   if (obstacle === null) return routed;
-  return { invoked, plan: withoutOwner(plain, `${route.because} The bot can't go through it: ${obstacle}`) };
+  const why = `${route.because} The bot can't go through it: ${obstacle}`;
+  return { invoked, plan: withoutOwner(await planInCluster(rollback, plain), why) };
+}
+
+async function planInCluster(rollback: Rollback, plain: Plan | Refusal): Promise<Plan | Refusal> {
+  const { invoked } = rollback;
+  const planAgain = async (next: Rollback): Promise<TypedPlan> => ({ invoked, plan: await planRollback(next) });
+  return (await planWithSuspension(rollback, { invoked, plan: plain }, planAgain)).plan;
 }
 
 function isOwned(plain: Plan | Refusal): boolean {

@@ -1,10 +1,12 @@
 // Routes a typed `rollback` through the workload's owner (Git, Helm, a GitOps app, Argo Rollouts) where that works.
 // The request then uses the owner's verb, with that verb's rights.
 
+import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { planForWorkload } from "./by-commit.ts";
 import { planForRollout } from "./by-owner.ts";
 import { rollbackVerb } from "./rollback.ts";
+import { withSuspensions } from "./status.ts";
 
 export const rollbackRoutesFeature: Feature = {
   name: "rollback-routes",
@@ -14,5 +16,8 @@ export const rollbackRoutesFeature: Feature = {
 
     const rollback = { planner, invoked, context, ref: target.object };
     return target.object.kind.kind === "Rollout" ? planForRollout(rollback) : planForWorkload(rollback);
+  },
+  async afterRead(deps, read, answer) {
+    return read.invoked.action.name !== "status" || isRefusal(answer) ? answer : withSuspensions(deps, read, answer);
   },
 };

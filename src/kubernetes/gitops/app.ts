@@ -2,8 +2,9 @@
 
 import { isJsonObject } from "../../core/json/json.ts";
 import { at, atDynamicPath, type Kube, type KubeValue, listAt, textAt } from "../../core/kube/fields.ts";
-import type { AppRow } from "../../core/kube/gitops-app.ts";
+import { type AppRow, appKinds } from "../../core/kube/gitops-app.ts";
 import type { ArgoRevisions, GitOpsApp } from "../../core/kube/gitops-shapes.ts";
+import type { Kind } from "../../core/kube/kube.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { findCondition } from "../find-condition.ts";
 
@@ -21,6 +22,15 @@ export function suspension(app: Kube<GitOpsApp>): { readonly field: readonly str
     ? { field: ["spec", "syncPolicy", "automated", "enabled"], during: false }
     : { field: ["spec", "suspend"], during: true };
 }
+
+/** Whether it is the kind of an app or of an ApplicationSet. */
+export const isSuspendable = ({ group, resource }: Pick<Kind, "group" | "resource">): boolean =>
+  [...Object.values(appKinds), { group: appKinds.argo.group, resource: "applicationsets" }].some(
+    (kind) => kind.group === group && kind.resource === resource,
+  );
+
+export const lastingSuspensionText = (name: string): string =>
+  `Nothing is deployed to ${name} until the bot sees that its source is fixed, or somebody types unsuspend.`;
 
 export function isSuspended(app: Kube<GitOpsApp>): boolean {
   const { field, during } = suspension(app);

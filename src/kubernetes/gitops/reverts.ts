@@ -92,9 +92,16 @@ function ignoredPaths(app: Kube<GitOpsApp>, { kind, name, namespace }: Locator):
   );
 }
 
+/** Whether the app is set up to revert manual changes, without waiting for a new revision. */
+export function correctsDrift(app: Kube<GitOpsApp>): boolean {
+  if (!syncsByItself(app) || at(app, "metadata", "deletionTimestamp") !== undefined) return false;
+  if (isArgo(app)) return healsItself(app);
+  return app.kind !== "HelmRelease" || textAt(app, "spec", "driftDetection", "mode") === "enabled";
+}
+
 /** How long the app leaves a manual change in place at most; null if it does not correct drift now. */
 export function correctsWithinMs(app: Kube<GitOpsApp>, now: number): number | null {
-  if (!syncsByItself(app) || at(app, "metadata", "deletionTimestamp") !== undefined) return null;
+  if (!correctsDrift(app)) return null;
   if (isArgo(app)) {
     const isAlive = now - Date.parse(textAt(app, "status", "reconciledAt")) < silentAfterMs;
     const isSkipped = textAt(app, "metadata", "annotations", "argocd.argoproj.io/skip-reconcile") === "true";
@@ -102,10 +109,9 @@ export function correctsWithinMs(app: Kube<GitOpsApp>, now: number): number | nu
     const isSettled =
       textAt(app, "status", "sync", "status") === "Synced" &&
       ["", "Succeeded"].includes(textAt(app, "status", "operationState", "phase"));
-    return healsItself(app) && isAlive && isSettled && !isSkipped ? 0 : null;
+    return isAlive && isSettled && !isSkipped ? 0 : null;
   }
   if (fluxRow(app).state !== "in sync") return null;
-  if (app.kind === "HelmRelease" && textAt(app, "spec", "driftDetection", "mode") !== "enabled") return null;
   const intervalMs = parseGoDuration(textAt(app, "spec", "interval")) ?? 0;
   return intervalMs > 0 ? intervalMs : null;
 }

@@ -4,7 +4,7 @@ import { canonicalJson } from "../../core/json/digest.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import { at, type Kube, type KubeValue, listAt, mapAt, textAt } from "../../core/kube/fields.ts";
 import type { ArgoApp, ArgoHistoryEntry } from "../../core/kube/gitops-shapes.ts";
-import { fullName, type Locator } from "../../core/kube/kube.ts";
+import { fieldManager, fullName, type Locator } from "../../core/kube/kube.ts";
 import type { ArgoRollout } from "../../core/kube/shapes.ts";
 import { appTitle, formatRevision, healsItself, isArgo, syncsByItself } from "./app.ts";
 import { argoSources } from "./argo-history.ts";
@@ -60,7 +60,7 @@ export function appRollbackRoute(workload: JsonObject, app: Kube<ArgoApp>, appRe
   if (!/^\w[\w.+:,-]*$/.test(revision) || revision === formatRevision(last) || settings(earlier) !== settings(app.spec))
     return directRollback(`${title} has no previous revision with the same settings.`);
   return {
-    command: `sync ${fullName(appRef)} --to ${revision}${syncsByItself(app) ? " for 1h" : ""}`,
+    command: `sync ${fullName(appRef)} --to ${revision}`,
     because: `${title} owns ${textAt(workload, "metadata", "name")}.`,
     isOnlyWay: healsItself(app),
   };
@@ -74,6 +74,8 @@ function unfinishedSync(app: Kube<ArgoApp>, writtenAt: string | null): Kube<Argo
   const revision = formatRevision(state.syncResult) || formatRevision(mapAt(state, "operation", "sync"));
   return { revision, deployStartedAt: startedAt, deployedAt: writtenAt };
 }
+
+export const isTemplateFromBot = (workload: JsonObject): boolean => templateWrittenAt(workload, fieldManager) !== null;
 
 /** When the manager last wrote the object; null if another manager of the pod template has written since. */
 function templateWrittenAt(object: JsonObject, manager: string): string | null {

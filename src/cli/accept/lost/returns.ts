@@ -36,5 +36,6 @@ export async function lostUndos({ replaced, present }: Comparison): Promise<read
 function formatUndo({ id, object, endsAt, write, field, before, canary }: TemporaryChange): string {
   const name = `${canary === undefined ? "" : "the weights in "}${field.join(".")}`;
   const step = before === null ? `remove ${name}` : `set ${name} to ${JSON.stringify(before)}`;
-  return `${id}: ${fullName(object)}, due at ${plainTime(endsAt)}.${write === "made" ? "" : mayBeUnwritten} To undo it by hand: ${step}.`;
+  const due = endsAt === undefined ? "once its source is fixed" : `at ${plainTime(endsAt)}`;
+  return `${id}: ${fullName(object)}, due ${due}.${write === "made" ? "" : mayBeUnwritten} To undo it by hand: ${step}.`;
 }

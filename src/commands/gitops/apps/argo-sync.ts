@@ -6,8 +6,9 @@ import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.
 import { appKinds } from "../../../core/kube/gitops-app.ts";
 import { exactName, fullName } from "../../../core/kube/kube.ts";
 import type { Draft, Invocation, Undo } from "../../../core/records/plan.ts";
+import type { PlannedEnd } from "../../../core/records/temporary-change.ts";
 import { isRefusal, type Refusal, refuse, refuseValue } from "../../../core/refusal.ts";
-import { formatDuration, hourMs } from "../../../core/time/duration.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
 import type { TypicalPlan } from "../../../core/verbs/action.ts";
 import type { CommandContext, TypedArgs } from "../../../core/verbs/context.ts";
 import { appTitle, isSyncing, safeLine, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
@@ -62,9 +63,8 @@ export function argoDraft(
   const isOtherRevision = request.to !== undefined && revision !== comparedRevision(object);
   const mustSuspend = isOtherRevision && syncsByItself(object) && !isAhead;
   const suspends = suspendable !== null && (request.for !== undefined || mustSuspend);
-  const end = suspends ? planSuspension(app, suspendable, { afterMs: request.for ?? hourMs, isAhead }) : null;
+  const end = suspends ? planSuspension(app, suspendable, { afterMs: request.for, isAhead }) : null;
   if (isRefusal(end)) return end;
-  if (mustSuspend && request.for === undefined) return refuseAutoSyncRevert(app, revision);
   const token = commandContext.requestId ?? new Date(commandContext.requestedAt).toISOString();
   const body = {
     operation: buildOperation(object, revisions, { token, userId: commandContext.person.account.userId }),
@@ -77,7 +77,7 @@ export function argoDraft(
   ];
   const message = "Its source still names another revision, and the next sync deploys that again.";
   return draft({
-    title: `Sync ${formatApp(app)} to ${shortRevision(revisions.join(", "))}${end === null ? "" : ` and suspend it for ${formatDuration(end.afterMs)}`}`,
+    title: `Sync ${formatApp(app)} to ${shortRevision(revisions.join(", "))}${formatSuspension(end)}`,
     changes: [boundToSource(appPatch(app, body, isNeverSynced ? "anything" : "listed"), app, "sync")],
     goals: [
       {
@@ -197,14 +197,9 @@ function chosenRevision({ object, ref }: App, input: string): readonly string[] 
   return chosen.find(isRefusal) ?? chosen.filter((entry) => typeof entry === "string");
 }
 
-function refuseAutoSyncRevert({ object, ref }: App, revision: string): Refusal {
-  const command = `sync ${fullName(ref)} --to ${revision} for 1h`;
-  return refuse(
-    "owner-reverts",
-    `${appTitle(object)} syncs by itself and would leave ${shortRevision(revision)} again within seconds.`,
-    `Revert the commit in its source, or suspend it too: \`/ops ${command}\``,
-    [{ label: "Sync and suspend for 1h", command }],
-  );
+function formatSuspension(end: PlannedEnd | null): string {
+  if (end === null) return "";
+  return end.afterMs === undefined ? " and suspend it" : ` and suspend it for ${formatDuration(end.afterMs)}`;
 }
 
 function buildUndo({ object, ref }: App, revision: string): Undo {

@@ -65,8 +65,8 @@ export function historyMessage({ object, ref }: Live, id: string | undefined): M
   const title = `${id === undefined ? "Syncs" : `Sync ${first.id}`} of ${appTitle(object)}`;
   const rows = syncs.map((sync) => [sync.id, safeLine(shortRevision(sync.revision)), sync.date]);
   const suspends = syncsByItself(object);
-  const label = `Sync to this revision${suspends ? " and suspend for 1h" : ""}`;
-  const value = `sync ${name} --to ${first.revision}${suspends ? " for 1h" : ""}`;
+  const label = `Sync to this revision${suspends ? " and suspend" : ""}`;
+  const value = `sync ${name} --to ${first.revision}`;
   const hasButton = id !== undefined && /^\w[\w.,+:-]{0,500}$/.test(first.revision);
   return message(title, [
     { kind: "heading", text: title },

@@ -1,13 +1,13 @@
 // Plans the suspension of an app or an ApplicationSet.
 
-import { at, type JsonObject, mapAt } from "../../../core/json/json.ts";
+import { at, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { HeldField } from "../../../core/ports/past-changes.ts";
 import type { PlannedEnd } from "../../../core/records/temporary-change.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { formatDuration } from "../../../core/time/duration.ts";
-import { appTitle, isSuspended, syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import { formatDuration, hourMs } from "../../../core/time/duration.ts";
+import { appTitle, isSuspended, lastingSuspensionText, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import {
   appSetIgnores,
   appSetNeverUpdates,
@@ -51,17 +51,17 @@ export function withSuspensionShown(app: Live, held: readonly HeldField[]): Live
   return { ...app, object: { ...app.object, spec: { ...spec, syncPolicy } } };
 }
 
-/** `isAhead` means that an earlier step of the run may suspend the owner. */
+/** Without `afterMs`, no time ends it. `isAhead` means that an earlier step of the run may suspend the owner. */
 export function planSuspension(
   app: Live,
   { how, owner, first, held }: Suspendable,
-  { afterMs, isAhead }: { readonly afterMs: number; readonly isAhead: boolean },
+  { afterMs, isAhead }: { readonly afterMs: number | undefined; readonly isAhead: boolean },
 ): PlannedEnd | Refusal {
   const refusal = checkHasSomethingToSuspend(withSuspensionShown(app, held));
   if (refusal !== null) return refusal;
   if (first === null || owner?.kind !== "read" || isAhead)
-    return { ...how, afterMs, before: at(app.object, ...how.field) ?? null };
-  const command = suspendCommand(first, afterMs);
+    return { ...how, ...(afterMs !== undefined && { afterMs }), before: at(app.object, ...how.field) ?? null };
+  const command = suspendCommand(first, afterMs ?? hourMs);
   const topOwnerNote =
     first.ref.uid === owner.live.ref.uid ? "" : ` That one is in turn below ${appTitle(first.object)}.`;
   const ignoreField = isApplicationSet(owner.live.object) ? "ignoreApplicationDifferences" : "ignoreDifferences";
@@ -69,7 +69,7 @@ export function planSuspension(
     "owner-reverts",
     `${appTitle(owner.live.object)} manages ${app.ref.name} and would end its suspension within seconds.${topOwnerNote}`,
     `Type \`/ops ${command}\` and then repeat your command. To spare that step, add /${how.field.slice(0, 2).join("/")} to the ${ignoreField} of ${owner.live.ref.name}.`,
-    [{ label: `Suspend ${first.ref.name} for ${formatDuration(afterMs)}`.slice(0, 70), command }],
+    [{ label: `Suspend ${first.ref.name} for ${formatDuration(afterMs ?? hourMs)}`.slice(0, 70), command }],
   );
 }
 
@@ -87,21 +87,27 @@ function checkHasSomethingToSuspend({ object, ref }: Live): Refusal | null {
 
 /** Returns the card's lines on what happens when the suspension ends, and on what may end it sooner. */
 export function suspensionLines(object: JsonObject, { afterMs }: PlannedEnd, facts: Suspendable): readonly string[] {
-  const length = formatDuration(afterMs);
-  const end = isApplicationSet(object)
-    ? `For ${length} it leaves the sync policy of its apps alone, so that they can be suspended. They go on syncing until then.`
-    : `After ${length} it syncs by itself again, also during a halt or a freeze. Update the source before then to keep your change.`;
   const removal =
     "This Argo CD is older than 3.1, so the bot removes syncPolicy.automated and puts it back afterwards.";
-  return [end, ...(removesAutomated(facts.how) ? [removal] : []), ...ownerLines(facts)];
+  return [endLine(object, afterMs), ...(removesAutomated(facts.how) ? [removal] : []), ...ownerLines(facts, afterMs)];
 }
 
-function ownerLines({ owner, held }: Suspendable): readonly string[] {
+function endLine(object: JsonObject, afterMs: number | undefined): string {
+  if (afterMs === undefined) return lastingSuspensionText(textAt(object, "metadata", "name"));
+  const length = formatDuration(afterMs);
+  return isApplicationSet(object)
+    ? `For ${length} it leaves the sync policy of its apps alone, so that they can be suspended. They go on syncing until then.`
+    : `After ${length} it syncs by itself again, also during a halt or a freeze, unless that would undo a rollback. Update the source before then to keep your change.`;
+}
+
+function ownerLines({ owner, held }: Suspendable, afterMs: number | undefined): readonly string[] {
   if (owner === null) return [];
   if (owner.kind === "unread") return [`${owner.title} can't be read, and may end the suspension at once.`];
   const { object } = owner.live;
   if (findSuspension(owner.live, held) !== undefined)
-    return [`It may end sooner, together with the suspension of ${appTitle(object)}.`];
+    return afterMs === undefined
+      ? [`The suspension of ${appTitle(object)} lasts as long.`]
+      : [`It may end sooner, together with the suspension of ${appTitle(object)}.`];
   if (!isApplicationSet(object)) return [`The next sync of ${appTitle(object)} may end the suspension.`];
   return appSetNeverUpdates(object) && !appSetIgnores(object, null, withoutAutomated.field)
     ? [`${appTitle(object)} ends the suspension at once if its controller runs with --policy=sync.`]

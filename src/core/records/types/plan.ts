@@ -161,6 +161,8 @@ export interface Draft {
   readonly notes: readonly string[];
   /** Lines that approvers read on the card itself, such as a cost. Like notes, they are outside the digest. */
   readonly highlights?: readonly string[];
+  /** The card begins with it: why the change will not last. It is outside the digest. */
+  readonly warning?: string;
   /** How long the goals may take before the result is "not confirmed". */
   readonly verifyWithinMs: number;
   /** It applies a manifest: the first goal that fails ends the wait, and each written Service needs endpoints. */

@@ -1,22 +1,15 @@
 // Describes the bot's sync of an app as the verb `sync` would, so that the same rules, risks and windows apply to it.
 
 import { patchChange } from "../../../changes/drafts/change.ts";
-import type { Deployed } from "../../../core/kube/gitops-app.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { appTitle } from "../../../kubernetes/gitops/app.ts";
-import { deployedBy, deployedThrough } from "../../../kubernetes/gitops/deployed.ts";
-import { readChildren } from "../../../kubernetes/live/child-apps.ts";
+import { readDeployed } from "../../../kubernetes/live/deployed.ts";
 import { checkRightsAtDestination } from "../../../kubernetes/live/destinations.ts";
 import { type Live, requireCluster } from "../../../kubernetes/live/live.ts";
 import { formatWindows, readWindows } from "../../../kubernetes/live/sync-windows.ts";
-
-export async function readDeployed(clusters: Clusters, app: Live): Promise<readonly Deployed[]> {
-  const children = await readChildren(clusters, app);
-  return [...deployedBy(app.object, "listed", children.destinations), ...deployedThrough(children)];
-}
 
 /** `clusters` have the role of `sync`. The operation is a placeholder for the one that is sent once the commit is known. */
 export async function planBotSync(clusters: Clusters, app: Live, now: number): Promise<PreviewedChange | Refusal> {

@@ -35,6 +35,8 @@ interface SyncContext {
   /** The suspended apps, which are not waited for. */
   readonly suspended: Set<CommittedApp>;
   readonly replacement: ReplacementWatch;
+  /** When this process first saw that a suspended app has read the commit. */
+  readonly fetchedAt: Map<CommittedApp, number>;
 }
 
 /** While the poll has to wait, the result is `aborted`, and its message says what it waits for. */
@@ -52,7 +54,16 @@ export async function awaitSync(
   const readApp = appReader(run, execution.clusters, landed.id);
   const [rendered, suspended] = [new Set(landed.isExact ? [landed.id] : []), new Set<CommittedApp>()];
   const replacement = watchForReplacement(execution, run, landed.id);
-  const context = { acting: execution, run, commit: landed, readApp, rendered, suspended, replacement };
+  const context = {
+    acting: execution,
+    run,
+    commit: landed,
+    readApp,
+    rendered,
+    suspended,
+    replacement,
+    fetchedAt: new Map(),
+  };
   for (const startedAt = clock.now(); isSynced !== true; ) {
     const request = await storedRequest(run);
     suspended.clear();
@@ -101,7 +112,8 @@ async function pollApp(context: SyncContext, request: Request, planned: Committe
   const title = appTitle(object);
   if (textAt(object, "metadata", "uid") !== planned.app.uid)
     return { kind: "failed", message: `Somebody deleted ${title} and created it again.` };
-  if (request.plan.end !== undefined && !syncsByItself(object)) return endSuspension(context, request, app);
+  if (request.plan.end !== undefined && !syncsByItself(object))
+    return endSuspension(context, request, { planned, app });
   // A suspended app syncs nothing, though Argo CD calls it synced once Git has the hot fix that the cluster has.
   if (!planned.isSyncedByBot && !syncsByItself(object) && (await formatDifference(acting, request)) === null) {
     context.suspended.add(planned);
@@ -122,8 +134,12 @@ async function pollApp(context: SyncContext, request: Request, planned: Committe
   return waitingOutcome(`Waiting for ${title} to sync ${shortId(commit.id)}. ${state.why}`);
 }
 
-/** Ends the request's own suspension. An app that has not read the commit yet would deploy the bad release again. */
-async function endSuspension(context: SyncContext, request: Request, app: ObservedApp): Promise<PollResult> {
+/** Asks for the end of the request's own suspension. Its job refuses that during a halt or a freeze, and without proof. */
+async function endSuspension(
+  context: SyncContext,
+  request: Request,
+  { planned, app }: { readonly planned: CommittedApp; readonly app: ObservedApp },
+): Promise<PollResult> {
   const { acting, run, replacement } = context;
   const { deps, id } = run;
   if (!(await app.hasFetched())) {
@@ -132,11 +148,20 @@ async function endSuspension(context: SyncContext, request: Request, app: Observ
   }
   const replaced = await replacement.now(request);
   if (replaced?.isTakenBack === true)
-    return { ...replaced, message: `${replaced.message} The suspension of ${app.ref.name} is not ended early.` };
-  await deps.store.transact(async (tx) => {
+    return { ...replaced, message: `${replaced.message} ${app.ref.name} stays suspended.` };
+  const fetchedAt = context.fetchedAt.get(planned) ?? deps.clock.now();
+  context.fetchedAt.set(planned, fetchedAt);
+  const stays = await deps.store.transact(async (tx) => {
     const suspension = await tx.temporaryChanges.get(id);
-    if (suspension?.ending === null) await endEarly(deps, tx, suspension, "Git has the rollback.");
+    if (suspension?.ending !== null) return false;
+    if ((suspension.hold?.checkedAt ?? 0) > fetchedAt) return true;
+    await endEarly(deps, tx, suspension, "Git has the rollback.");
+    return false;
   });
+  if (stays) {
+    context.suspended.add(planned);
+    return null;
+  }
   deps.nudge();
   return waitingOutcome(`Waiting for the suspension of ${appTitle(app.object)} to end.`);
 }

@@ -50,7 +50,7 @@ async function openDrill(deps: Deps, { id, drill, write, ending, channelId }: Te
       ...step.incident,
       drill: {
         request: id,
-        endsAt: temporary.endsAt,
+        endsAt: temporary.endsAt ?? deps.clock.now(),
         targets: context.config.drills.targets,
         diagnosedAt: null,
         mendedAt: null,
