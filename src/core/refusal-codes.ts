@@ -35,7 +35,7 @@ export const refusalCodes = {
   "already-so": "There is nothing to change.",
   "no-exact-undo": "The bot can't undo the change by itself, and `--undo-if-worse` or a rule asks for that.",
   paused: "The rollout is paused.",
-  "owner-reverts": "Argo CD or Flux would revert the change within seconds.",
+  "owner-reverts": "Argo CD or Flux would revert the change.",
   "operator-owns": "An operator or a VerticalPodAutoscaler sets the field, and would reset it.",
   "sync-window": "A sync window of the Argo CD project blocks the sync.",
   "no-autoscaler": "The workload has no autoscaler.",

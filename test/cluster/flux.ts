@@ -26,28 +26,35 @@ const sourceKinds = [
   "ocirepositories",
 ];
 
-async function installCrds(cluster: TestCluster): Promise<void> {
+const kindsOf = { source: sourceKinds, kustomize: ["kustomizations"], helm: ["helmreleases"] } as const;
+
+type Controller = keyof typeof kindsOf;
+
+async function installCrds(cluster: TestCluster, controllers: readonly Controller[]): Promise<void> {
   const of = (controller: string, kinds: readonly string[]) =>
     filesOfModule(
       controller === "helm" ? "helm-controller" : "flux",
       `github.com/fluxcd/${controller}-controller`,
       kinds.map((kind) => `config/crd/bases/${controller}.toolkit.fluxcd.io_${kind}.yaml`),
     );
-  const files = [of("source", sourceKinds), of("kustomize", ["kustomizations"]), of("helm", ["helmreleases"])];
+  const files = controllers.map((controller) => of(controller, kindsOf[controller]));
   const crds = (await Promise.all(files)).join("---\n");
   await output(cluster.kubectlWithInput("admin", crds, "apply", "--server-side", "-f", "-"));
   await output(cluster.kubectlWithInput("admin", crds, "wait", "--for=condition=Established", "-f", "-"));
 }
 
 /** They act in all namespaces, as admin. They listen on loopback only, and all else that they dial goes to a proxy that refuses it. */
-export async function startFlux(t: Teardown, cluster: TestCluster): Promise<{ readonly logs: () => Promise<string> }> {
+export async function startFlux(
+  t: Teardown,
+  cluster: TestCluster,
+  controllers: readonly Controller[] = ["source", "kustomize", "helm"],
+): Promise<{ readonly logs: () => Promise<string> }> {
   const say = (line: string) => process.stderr.write(`test bed: ${line}\n`);
-  const programs = await programsFor({ environment: process.env, say }, [
-    "source-controller",
-    "kustomize-controller",
-    "helm-controller",
-  ]);
-  await installCrds(cluster);
+  const programs = await programsFor(
+    { environment: process.env, say },
+    controllers.map((name) => `${name}-controller` as const),
+  );
+  await installCrds(cluster, controllers);
   const directory = await mkdtemp(join(tmpdir(), "countersign-flux-"));
   const file = (...path: readonly string[]): string => join(directory, ...path);
   await Promise.all(["logs", "artifacts"].map((name) => mkdir(file(name))));

@@ -1,5 +1,6 @@
 // The contract tests of `rollback`, `suspend` and `sync` for each kind of owner on Argo CD, real or fake.
 
+import { waitForPost } from "../support/incidents.ts";
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { at, type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";
@@ -198,11 +199,15 @@ export async function companyContract(t: TestContext, bed: CompanyHarness): Prom
   });
 
   await t.test(
-    "Guarantee (delivery): Suspensions of apps and ApplicationSets hold, and are put back exactly, also if the bot was down at their end",
+    "Guarantee (delivery): Suspensions of apps and ApplicationSets hold, and are put back exactly, also if the bot was down meanwhile",
     async () => {
       const healing = ["billing", "catalog", "search", "accounts", "store-eu"] as const;
-      for (const name of healing) assert.equal(await imageNow(name), imageOf(name, 1));
       await bed.restartBot(() => clock.jump(61 * 60_000));
+      // The hour of the owners is over, and their end would end the suspensions below them.
+      for (const owner of ["platform", "stores"])
+        await waitForPost(place, "#general", new RegExp(`${owner} stays suspended after a rollback`));
+      for (const name of healing) assert.equal(await imageNow(name), imageOf(name, 1));
+      for (const name of [...healing, "ledger", "stores", "platform"]) await unsuspend(name);
       for (const name of healing) {
         await settlesAt(name, 2);
         assert.deepEqual(await policyOf(name), automated);

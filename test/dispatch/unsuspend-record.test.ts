@@ -20,6 +20,7 @@ function suspendedApp() {
     field: ["spec", "suspend"],
     before: null,
     during: true,
+    unexamined: [],
   };
   const open = { write: "made", endsAt: 10, ending: null, trouble: null, outcome: null, channelId: "C1" };
   const rows = new Map([["r-1", { ...suspension, ...open }]]);

@@ -25,11 +25,17 @@ export async function gitOpsStory(
     await sendCommand(place, ana, `scale ${workload} 0`),
     /would revert spec\.replicas.*path apps\/website.*Suspend the app for 1h/s,
   );
-  assert.match(await sendCommand(place, ana, "scale marketing/newsletter 2 --dry-run"), /may revert this within 10m/);
-  assert.match(await sendCommand(place, ana, "sync website --to 4f2a9c1"), /would leave 4f2a9c1 again/);
+  assert.match(
+    await sendCommand(place, ana, "scale marketing/newsletter 2 --dry-run"),
+    /would revert spec\.replicas .* within 10m/,
+  );
+  assert.match(
+    await sendCommand(place, ana, "sync website --to 4f2a9c1 --dry-run"),
+    /to 4f2a9c1 and suspend it(?! for)/,
+  );
 
   const card = await requestChange(place, ana, `rollback ${workload}`);
-  assert.match(messageText(card), /Rollback of website by sync: .* to 4f2a9c1 and suspend it for 1h/);
+  assert.match(messageText(card), /Rollback of website by sync: .* to 4f2a9c1 and suspend it(?! for)/);
   await approve(place, ben, card);
   await waitForCardText(place, card, /is done and verified/);
   assert.match(await json("Deployment"), /website:v1\.0\.0/);

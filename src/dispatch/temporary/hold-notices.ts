@@ -30,9 +30,7 @@ export function formatHold({ object }: TemporaryChange, { why, movedAt }: Rollba
     movedAt === undefined
       ? `Fix the source, and then type ${command}`
       : `The source has changed since. If the fix is in, type ${command}`;
-  return [`${object.name} stays suspended after a rollback, so nothing is deployed to it.`, why, advice]
-    .filter(Boolean)
-    .join(" ");
+  return [`${object.name} stays suspended after a rollback.`, why, advice].filter(Boolean).join(" ");
 }
 
 /** `held` is not stored yet. Returns it with what people were told. */

@@ -75,7 +75,12 @@ function unfinishedSync(app: Kube<ArgoApp>, writtenAt: string | null): Kube<Argo
   return { revision, deployStartedAt: startedAt, deployedAt: writtenAt };
 }
 
-export const isTemplateFromBot = (workload: JsonObject): boolean => templateWrittenAt(workload, fieldManager) !== null;
+/** Times are whole seconds, so another write in the same second does not count. */
+export function isTemplateFromBot(workload: JsonObject): boolean {
+  const entries = listAt(workload, "metadata", "managedFields").filter((entry) => ownsTemplate(mapAt(entry).fieldsV1));
+  const own = entries.find((entry) => textAt(entry, "manager") === fieldManager);
+  return own !== undefined && entries.every((entry) => textAt(entry, "time") <= textAt(own, "time"));
+}
 
 /** When the manager last wrote the object; null if another manager of the pod template has written since. */
 function templateWrittenAt(object: JsonObject, manager: string): string | null {

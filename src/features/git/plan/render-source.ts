@@ -23,7 +23,8 @@ export async function renderSource(
   const repositories = deps.systems.repositories().filter((repository) => servesCluster(repository, ref.cluster));
   const live = await readLive(clusters, ref);
   const app = isRefusal(live) ? live : await readOwner(clusters, live);
-  if (app === null || isRefusal(app)) return app;
+  if (app === null) return { ...refuse("cannot-render", `No app lists ${ref.name}.`, ""), isRetryable: true };
+  if (isRefusal(app)) return app;
 
   const sources = followedSources(app, repositories);
   if (sources.length === 0) return null;

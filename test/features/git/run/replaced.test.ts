@@ -81,5 +81,5 @@ test("Guarantee (git): rollback --now does not resume an app whose branch has th
   argo.app = { ...argo.app, status: { sync: { revision: push("tag: v3\n", "A fix") } } };
   assert.match(await follow(), /^Waiting for the suspension .* to end/);
   push(oldText, "Revert");
-  assert.match(await follow(), /in main\. The suspension of shop is not ended early\.$/);
+  assert.match(await follow(), /in main\. shop stays suspended\.$/);
 });
