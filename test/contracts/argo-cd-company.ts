@@ -1,6 +1,5 @@
 // The contract tests of `rollback`, `suspend` and `sync` for each kind of owner on Argo CD, real or fake.
 
-import { waitForPost } from "../support/incidents.ts";
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { at, type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";
@@ -19,6 +18,7 @@ import {
   waitForCardText,
 } from "../support/chat.ts";
 import { waitForMatch } from "../support/gitops-story.ts";
+import { waitForPost } from "../support/incidents.ts";
 import type { JumpClock } from "../support/jump-clock.ts";
 import { ana, type BotEnv, ben } from "../support/test-env.ts";
 

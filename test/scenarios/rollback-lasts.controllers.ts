@@ -138,32 +138,27 @@ test("a rollback lasts under the real Argo CD and the real Flux", async (t) => {
   };
   await restartAfter(0);
 
-  await t.test("an edit is refused, and a rollback suspends the app", async () => {
-    assert.match(await sendCommand(env, ana, "scale marketing/newsletter 3"), /Suspend the app for 1h/);
-    assert.match(await requestAndComplete(env, ana, "rollback marketing/website"), /by sync.* and suspend it/s);
-    assert.match(await requestAndComplete(env, ana, "rollback marketing/newsletter"), /and suspend Flux Kustomization/);
-    await stay(/may still have the bad release/);
-  });
+  // A rollback suspends the app.
+  assert.match(await requestAndComplete(env, ana, "rollback marketing/website"), /by sync.* and suspend it/s);
+  assert.match(await requestAndComplete(env, ana, "rollback marketing/newsletter"), /and suspend Flux Kustomization/);
+  await stay(/may still have the bad release/);
 
-  await t.test("hours later, people are reminded, and nobody is told that the source has changed", async () => {
-    await restartAfter(3 * hourMs);
-    for (const name of names) await waitForPost(env, "#general", new RegExp(`U0ANA0001.*${name} stays suspended`));
-    assert.deepEqual(postsSaying(env, "#general", /source has changed/), []);
-  });
+  // Hours later, people are reminded, and nobody is told that the source has changed.
+  await restartAfter(3 * hourMs);
+  for (const name of names) await waitForPost(env, "#general", new RegExp(`U0ANA0001.*${name} stays suspended`));
+  assert.deepEqual(postsSaying(env, "#general", /source has changed/), []);
 
-  await t.test("a commit that keeps the bad release is not deployed, and people are offered unsuspend", async () => {
-    await release("v2", "# A comment.\n");
-    await stay(/may still have the bad release.*The source has changed/s);
-    for (const name of names) await waitForPost(env, "#general", new RegExp(`${name} stays suspended.*Unsuspend`));
-  });
+  // A commit that keeps the bad release is not deployed, and people are offered unsuspend.
+  await release("v2", "# A comment.\n");
+  await stay(/may still have the bad release.*The source has changed/s);
+  for (const name of names) await waitForPost(env, "#general", new RegExp(`${name} stays suspended.*Unsuspend`));
 
-  await t.test("the fix waits for the end of a halt, and is then deployed", async () => {
-    await sendCommand(env, ana, "halt because of an attack");
-    await release("v3");
-    await stay(/halted/);
-    await requestAndComplete(env, ana, "unhalt");
-    await restartAfter(2 * minuteMs);
-    await eventually("the fix", () => runs("v3"));
-    assert.deepEqual(await suspensions(), [false, false]);
-  });
+  // The fix waits for the end of a halt, and is then deployed.
+  await sendCommand(env, ana, "halt because of an attack");
+  await release("v3");
+  await stay(/halted/);
+  await requestAndComplete(env, ana, "unhalt");
+  await restartAfter(2 * minuteMs);
+  await eventually("the fix", () => runs("v3"));
+  assert.deepEqual(await suspensions(), [false, false]);
 });

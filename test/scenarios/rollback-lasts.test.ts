@@ -87,13 +87,14 @@ test("Guarantee (delivery): No time ends the suspension of a rollback, and its p
   await waitForPost(env, "#platform-approvals", /U0BEN0001.*website stays suspended after a rollback/);
   assert.deepEqual(postsSaying(env, "#general", /"?Unsuspend$/), []);
 
-  for (const target of ["marketing/website", "production/marketing"])
+  for (const target of ["marketing/website", "production/marketing", ""])
     await staysBecause(env, clock, target, /that repository is not connected/);
   assert.doesNotMatch(await sendCommand(env, ana, "status shop/search"), /stays suspended/);
   assert.match(await sendCommand(env, ana, "temporary"), /website.*stays suspended after a rollback/);
 
   assert.match(await requestAndComplete(env, ana, "unsuspend website"), /the bad release returns/);
   await eventually("the release", () => tagOf("website") === "v1.1.0");
+  await pass(minuteMs);
   assert.doesNotMatch(await sendCommand(env, ana, "status marketing/website"), /stays suspended/);
 });
 
@@ -177,7 +178,10 @@ test("Guarantee (delivery): Without the rule to suspend, a rollback says first w
   reconcileFlux();
   await eventually("Flux's pass", () => tagOf("newsletter") === "v2.0.0");
   await pass(11 * minuteMs);
-  assert.doesNotMatch(await waitForCardText(env, card, /was done, and then overwritten/), /^✅ Roll|Done and verified/m);
+  assert.doesNotMatch(
+    await waitForCardText(env, card, /was done, and then overwritten/),
+    /^✅ Roll|Done and verified/m,
+  );
   await waitForPost(env, "#general", /U0ANA0001.*Roll back newsletter.*has overwritten this change/);
 });
 

@@ -8,6 +8,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { AccessRule } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { formatRolloutState, rolloutRevision, rolloutState } from "../../kubernetes/argo-rollout.ts";
+import { isSuspendable } from "../../kubernetes/gitops/app.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import type { Rollout } from "../../kubernetes/live/rollouts.ts";
 import { normalizeForChange } from "../../kubernetes/normalise.ts";
@@ -38,7 +39,8 @@ export function rolloutChangedRefusal(live: Live): Refusal {
  * be replanned and act on the next step.
  */
 export function checkRolloutUnchanged(live: Live, { approved = [] }: CommandContext, changed = live): Refusal | null {
-  const [change] = objectChanges(approved);
+  // A rollback may suspend its app first.
+  const change = objectChanges(approved).find(({ object }) => !isSuspendable(object.kind));
   if (change === undefined) return null;
   const releaseKey = (object: Json) =>
     canonicalJson([

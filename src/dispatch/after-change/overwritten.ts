@@ -3,10 +3,12 @@
 import { judgeHistory } from "../../changes/history/judge.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import { objectChanges } from "../../core/records/plan.ts";
 import { isApprovedWithRun, type Request } from "../../core/records/request.ts";
 import type { Write } from "../../core/records/workload-history.ts";
 import type { Deps } from "../deps.ts";
 import { buildCard } from "../request/messages.ts";
+import { isRollback } from "../temporary/rollbacks.ts";
 import type { WorkloadCheck } from "./check-workload.ts";
 import { overwrittenNotice } from "./notice.ts";
 
@@ -15,14 +17,20 @@ interface Overwrite {
   readonly overwrittenBy: readonly Write[];
 }
 
-/** Returns null if nothing is new. A later restart takes nothing away from an earlier one. */
+/** Returns null if nothing is new. */
 export function findOverwrite(request: Request, checks: readonly WorkloadCheck[], now: number): Overwrite | null {
-  const { id, plan, afterChange } = request;
-  if (afterChange?.overwrittenAt !== undefined || plan.verb === "restart") return null;
+  const { id, afterChange } = request;
+  if (afterChange?.overwrittenAt !== undefined || isRepeatedHarmlessly(request)) return null;
 
   const later = checks.flatMap(({ history }) => (history === undefined ? [] : judgeHistory(history).standing(id).by));
   const overwrittenBy = later.filter((write) => write.request?.reverts !== id);
   return overwrittenBy.length === 0 ? null : { overwrittenAt: now, overwrittenBy };
+}
+
+/** The next restart takes nothing away from a restart, nor the next sync from one that deployed the app's source. */
+function isRepeatedHarmlessly(request: Request): boolean {
+  const { verb, changes } = request.plan;
+  return verb === "restart" || (objectChanges(changes).at(-1)?.deploys !== undefined && !isRollback(request));
 }
 
 /** People who overwrote their own change know it, so only its card changes. */

@@ -85,19 +85,20 @@ async function checkHold(
     return { ...hold, source: hold.source ?? source, checkedAt: now, why: "The rollback is still under way." };
 
   const hasMoved = hold.source !== undefined && source !== hold.source;
+  const seen = { ...hold, source, ...(hasMoved && { movedAt: now }) };
   // A render is costly. The same source is rendered again only for a reminder.
-  const isKnown = !hasMoved && !isReminderDue({ ...suspension, hold }, now);
-  const seen = { ...hold, source, ...(hasMoved && { movedAt: now }), ...(!isKnown && { unfixed: undefined }) };
+  if (hasMoved || isReminderDue({ ...suspension, hold }, now)) seen.unfixed = undefined;
   const why = (await findStop(deps, suspension)) ?? seen.unfixed;
   if (why !== undefined) return { ...seen, checkedAt: now, why };
 
+  const isProven = hold.why === null && !hasMoved;
   // A proof serves for the attempts of one minute. Before the suspension's own time is over, there are none.
-  if (hold.why === null && !hasMoved && now < hold.checkedAt + checkEveryMs) return hold;
-  if (hold.why === null && !hasMoved && now < (suspension.endsAt ?? 0)) return { ...hold, checkedAt: now };
+  if (isProven && now < hold.checkedAt + checkEveryMs) return hold;
+  if (isProven && now < (suspension.endsAt ?? 0)) return { ...hold, checkedAt: now };
 
   const unfixed = await findUnfixed(deps, clusters, { rollbacks, count: hold.rollbacks.length });
-  if (unfixed === null) return { ...seen, checkedAt: now, why: null };
-  return { ...seen, checkedAt: now, why: unfixed.message, ...(!unfixed.isRetryable && { unfixed: unfixed.message }) };
+  const isFinal = unfixed !== null && unfixed.isRetryable !== true;
+  return { ...seen, checkedAt: now, why: unfixed?.message ?? null, unfixed: isFinal ? unfixed.message : undefined };
 }
 
 /** A suspension that somebody requested for a time lasts at least that long. */

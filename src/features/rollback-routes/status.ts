@@ -1,6 +1,5 @@
 // Adds to the answer of `status` the apps that stay suspended after a rollback.
 
-import { batchByTurn } from "../../core/async/batch.ts";
 import { withTimeout } from "../../core/async/timeout.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Message, Piece } from "../../core/messages/message.ts";
@@ -16,6 +15,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import type { ResolvedCommand } from "../../dispatch/handling.ts";
 
 const storeTimeoutMs = 1_000;
+const maxAgeMs = 1_000;
 const maxLines = 5;
 
 interface Held {
@@ -35,10 +35,18 @@ async function listHeld({ store }: Deps): Promise<readonly Held[]> {
   );
 }
 
-/** `status` must answer while the store is away. */
-const readHeld = batchByTurn((deps: Deps) =>
-  withTimeout(deps.clock, storeTimeoutMs, listHeld(deps), () => []).catch(() => []),
-);
+const cache = new WeakMap<Deps["store"], { readonly at: number; readonly held: Promise<readonly Held[]> }>();
+
+/** Many people type `status` at once, and it must answer while the store is away. */
+function readHeld(deps: Deps): Promise<readonly Held[]> {
+  const { store, clock } = deps;
+  const cached = cache.get(store);
+  if (cached !== undefined && Math.abs(clock.now() - cached.at) < maxAgeMs) return cached.held;
+
+  const held = withTimeout(clock, storeTimeoutMs, listHeld(deps), () => []).catch(() => []);
+  cache.set(store, { at: clock.now(), held });
+  return held;
+}
 
 export async function withSuspensions(deps: Deps, read: ResolvedCommand, answer: Message): Promise<Message> {
   const held = await readHeld(deps);
