@@ -16,6 +16,7 @@ import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
 import { makeChangeChecks } from "../dispatch/after-change/checks.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
+import { eraseManifest } from "../dispatch/applied/record.ts";
 import { plainEvent } from "../dispatch/audit-events.ts";
 import { undoChecks } from "../dispatch/auto-undo/as-approved.ts";
 import { advanceAutoUndo } from "../dispatch/auto-undo/job.ts";
@@ -27,7 +28,6 @@ import { runReviewJob } from "../dispatch/emergencies/reviews.ts";
 import type { JobOutcome } from "../dispatch/execute/context.ts";
 import { endDuplicates } from "../dispatch/execute/end-duplicates.ts";
 import { execute } from "../dispatch/execute/execute.ts";
-import { requestFollowUp } from "../dispatch/execute/follow-up.ts";
 import { markChange } from "../dispatch/execute/mark-change.ts";
 import { recover } from "../dispatch/execute/recover.ts";
 import { mustLeaveAfterGrace } from "../dispatch/execute/shutdown.ts";
@@ -307,6 +307,7 @@ function jobHandlers(commandDeps: CommandDeps): Dispatch["jobs"] {
     timed: (job) => advanceTemporaryChange(deps, job),
     "stop-sync": (job) => stopSync(deps, job),
     "erase-output": (job) => eraseOutput(deps, job),
+    "erase-manifest": (job) => eraseManifest(deps, job),
     "freeze-over": async (job) => {
       await recordFreezeEnd(deps, job);
       return undefined;
@@ -319,7 +320,6 @@ function jobHandlers(commandDeps: CommandDeps): Dispatch["jobs"] {
     tell: (job) => notifyOthers(deps, job),
     mark: (job, signal) => markChange(deps, job, signal),
     duplicates: (job) => endDuplicates(commandDeps, job.request),
-    "follow-up": (job) => requestFollowUp(commandDeps, job.request),
   };
 }
 

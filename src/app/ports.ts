@@ -18,6 +18,7 @@ import { nameCheck } from "../dispatch/affected/may-name.ts";
 import { objectCheck } from "../dispatch/affected/places.ts";
 import { affectedPort } from "../dispatch/affected/port.ts";
 import { verdictTextFor } from "../dispatch/after-change/readers.ts";
+import { appliedReleasesPort } from "../dispatch/applied/port.ts";
 import { callOffUndo } from "../dispatch/auto-undo/call-off.ts";
 import { decideAgain } from "../dispatch/decide/decide-again.ts";
 import { decideNow } from "../dispatch/decide/decide-now.ts";
@@ -69,6 +70,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     requests: requestsPort(deps, watchers),
     outputs: { show: (id, context) => showOutput(deps, id, context) } satisfies Outputs,
     pastChanges: pastChangesPort(deps),
+    appliedReleases: appliedReleasesPort(deps),
     freezes: freezesPort(deps),
     breakGlass: breakGlassPort(deps),
   };

@@ -26,6 +26,8 @@ export function objectContent(change: PreviewedChange, context: DigestContext): 
     },
     fields: approvedFields(change),
     ...(change.awaits === undefined ? {} : { awaits: change.awaits }),
+    ...(change.isAwaited && { isAwaited: true }),
+    ...(change.awaitsAll && { awaitsAll: true }),
   };
 }
 

@@ -7,6 +7,7 @@ import type { Config } from "../core/config/config.ts";
 import { humanIdOf, type Person } from "../core/person.ts";
 import { withParentGroups } from "../core/policy/groups.ts";
 import type { Decision } from "../core/policy/policy.ts";
+import { noAppliedReleases } from "../core/ports/applied-releases.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import { noEffects } from "../core/ports/effects.ts";
 import type { Ports } from "../core/ports/index.ts";
@@ -76,6 +77,7 @@ export async function makePlan(config: Config, input: PlanInput): Promise<PlanRe
         namedCommands,
         nameCheck: () => () => true,
         pastChanges: noPastChanges,
+        appliedReleases: noAppliedReleases,
         withAffected: affectedPort(clusters, () => true),
       };
       const result = await planAndDecide(config, ports, { parsed, person });

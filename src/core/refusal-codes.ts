@@ -33,6 +33,8 @@ export const refusalCodes = {
   "no-such-revision": "There is no such revision.",
   "already-done": "The goal of a waiting request was reached after it was requested.",
   "already-so": "There is nothing to change.",
+  "job-running": "A manifest would replace a Job that has not finished.",
+  "no-saved-copy": "The bot has no copy of what that request replaced, or of its manifest.",
   "no-exact-undo": "The bot can't undo the change by itself, and `--undo-if-worse` or a rule asks for that.",
   paused: "The rollout is paused.",
   "owner-reverts": "Argo CD or Flux would revert the change.",

@@ -104,6 +104,8 @@ export interface ExecutionContext extends ExecutionDeps {
 export type ApplyOutcome =
   /** `request` is already being verified if that was recorded with its last write. */
   | { readonly kind: "all-written"; readonly request: Request }
+  /** The change at `index` is sent only once earlier ones have reached their goals. */
+  | { readonly kind: "waits"; readonly request: Request; readonly index: number }
   /** Stopped at a change. All earlier changes are written. */
   | { readonly kind: "stopped"; readonly outcome: "failed" | "unknown"; readonly message: string }
   /** The runner is shutting down. Another one must do the remaining changes. */

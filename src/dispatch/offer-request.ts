@@ -20,8 +20,9 @@ export function commandToRequest(
   plan: Plan,
 ): string | null {
   const { input, person, parsed, invoked, commandContext } = resolved;
-  if (input.isFromPerson !== true || person.agent !== undefined || input.document !== null || plan.sensitive)
-    return null;
+  if (input.isFromPerson !== true || person.agent !== undefined || input.document !== null) return null;
+  // Without a manifest, the command of a release only names a request.
+  if (plan.sensitive && plan.applied === undefined) return null;
   if (plan.changes.some((change) => change.kind === "effect" && change.unshown !== undefined)) return null;
   return offeredCommand(deps, invoked, { reason: parsed.reason, commandContext, dryRun: false });
 }

@@ -4,6 +4,7 @@ import type { Reply } from "../core/ports/surface.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { credentialRefusal } from "../core/secrets/credentials.ts";
 import { listsByManifest } from "../core/verbs/more-targets.ts";
+import { documentKey } from "../core/verbs/params.ts";
 import { checkNoAttachment, readAttachedValue } from "./attached-value.ts";
 import { reportCredential } from "./credentials.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
@@ -22,7 +23,7 @@ export async function readDocument(commandDeps: CommandDeps, parsed: Parsed, sou
 
   if (listsByManifest(parsed.action, parsed.typed, document !== null)) return readListed(commandDeps, parsed, source);
 
-  const key = Object.keys(params).find((name) => params[name]?.place === "document");
+  const key = documentKey(params, parsed.typed);
   if (key === undefined) {
     const unused = document === null ? null : checkNoAttachment(parsed.action);
     return unused === null ? { kind: "parsed", parsed } : { kind: "refusal", refusal: unused };

@@ -42,6 +42,7 @@ const poolOfKind: Readonly<Record<JobKind, JobPool>> = {
   "check-alerts": "people",
   prune: "people",
   "erase-output": "people",
+  "erase-manifest": "people",
   "erase-saved-rows": "people",
 };
 

@@ -54,7 +54,7 @@ async function listPrunable(
   return rows.map(({ id, created_at, body }) => ({ id: id as RequestId, createdAt: created_at, body }));
 }
 
-/** Also deletes its grant, reviews, runs and schedule. The revision goes up, so a concurrent writer notices. */
+/** Also deletes its grant, reviews, runs, schedule and saved writes. The revision goes up, so a concurrent writer notices. */
 export function pruneRequest(transaction: Transaction, stub: PrunedRequest): void {
   const { database } = transaction;
   const change = database
@@ -77,6 +77,7 @@ export function pruneRequest(transaction: Transaction, stub: PrunedRequest): voi
   transaction.later(
     toStatement(change.compile()),
     toStatement(database.deleteFrom("request_objects").where("request_id", "=", stub.id).compile()),
+    toStatement(database.deleteFrom("release_requests").where("request", "=", stub.id).compile()),
     toStatement(database.deleteFrom("runs").where("request", "=", stub.id).compile()),
     toStatement(database.deleteFrom("run_steps").where("request", "=", stub.id).compile()),
     toStatement(database.deleteFrom("schedules").where("id", "=", stub.id).compile()),

@@ -6,6 +6,7 @@ import type { Clock } from "../core/ports/clock.ts";
 import type { Job, Store, Tx } from "../core/ports/store.ts";
 import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { Request } from "../core/records/request.ts";
+import { appliedReleaseOperations, appliedReleaseReads } from "./applied-releases.ts";
 import { append, auditReads, type HashRecord, prune } from "./audit.ts";
 import type { Transaction, Writes } from "./backend.ts";
 import { readChanges } from "./changes.ts";
@@ -142,6 +143,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     grantTokens: grantTokenReads(database),
     outputs: outputReads(database, sealer.key),
     savedRows: savedRowReads(database, sealer.key),
+    appliedReleases: appliedReleaseReads(database, sealer.key),
     shells: shellReads(backend),
     recordings: recordingReads(backend),
     reviews: reviewReads(database),
@@ -237,6 +239,7 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
     grantTokens: grantTokenOperations(transaction, context),
     outputs: outputOperations(transaction, context),
     savedRows: savedRowOperations(transaction, context),
+    appliedReleases: appliedReleaseOperations(transaction, context),
     shells: shellOperations(transaction),
     recordings: recordingOperations(transaction, context, () => clock.now()),
     checks: { put: (memory) => putCheckMemory(transaction, memory) },

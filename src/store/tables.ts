@@ -32,6 +32,15 @@ export interface Tables {
   /** `encrypted` is AES-256-GCM, in hexadecimal. */
   readonly outputs: { request: string; encrypted: string };
   readonly saved_rows: { request: string; encrypted: string; undone_by: string | null };
+  readonly release_members: { cluster_uid: string; object: string; release_name: string; body: string };
+  /** `encrypted` is AES-256-GCM, in hexadecimal. */
+  readonly release_requests: {
+    request: string;
+    cluster_uid: string;
+    release_name: string;
+    position: number;
+    encrypted: string;
+  };
   readonly shells: { id: string; state: string; holder: string; grant_id: string; created_at: number; body: string };
   readonly recordings: { id: string; state: string; chunks: number; stored_bytes: number; written_at: number };
   /** `encrypted` is AES-256-GCM. */

@@ -9,6 +9,7 @@ import type { JsonObject } from "../../demo/cluster/json.ts";
 import { DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { asClusterName } from "../../src/core/ids.ts";
+import { noAppliedReleases } from "../../src/core/ports/applied-releases.ts";
 import type { Ports } from "../../src/core/ports/index.ts";
 import { noPastChanges } from "../../src/core/ports/past-changes.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
@@ -95,6 +96,7 @@ export async function openVerbHarness(
     systems: noSystems,
     checks: { denies: () => null },
     pastChanges: noPastChanges,
+    appliedReleases: noAppliedReleases,
     ...ports,
   } as Ports;
   const deps = { config: { clusters: [config] } } as unknown as Parameters<typeof preparePlan>[0];

@@ -60,7 +60,8 @@ export async function sendCommandUntilSettled(
 }
 
 export function requestIn(answer: string): string {
-  const id = /r-[0-9a-z]{7}/.exec(answer)?.[0];
+  // The title of an undo names the request that it takes back.
+  const id = /(?<!(?:Undo|Rest) of )r-[0-9a-z]{7}/.exec(answer)?.[0];
   if (id === undefined) throw new Error(`no request in: ${answer}`);
   return id;
 }

@@ -2,6 +2,7 @@
 
 import { isHuman, type Person } from "../../core/person.ts";
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
+import { isBetweenWrites, withWrittenObjects } from "../../core/records/applied-progress.ts";
 import { findPodCommand, isPodCommand, jobIsBeingDeleted, mayStillRun } from "../../core/records/pod-command.ts";
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
 import { isSqlRead } from "../../core/records/sql.ts";
@@ -18,7 +19,7 @@ import { requestDetailsHint } from "./messages.ts";
 
 /** Whether the cluster may have changed. A merge that was already sent may still succeed. */
 const mayHaveChanged = (request: Request): boolean =>
-  request.state === "verifying" &&
+  (request.state === "verifying" || isBetweenWrites(request)) &&
   !isSqlRead(request.plan.changes) &&
   (!isUnmerged(request) || typeof request.execution?.commit?.sentAt === "number");
 
@@ -51,14 +52,14 @@ export function cancel(
   const write = request.execution === null ? null : findSqlWrite(request.plan.changes);
   if (write !== null && findLongWork(write) !== null) return cancelLongWork(request, { by, reason });
   if (write !== null) return cancelWrite(request, write, { by, reason, now });
-  if (request.state === "executing")
+  if (request.state === "executing" && !isBetweenWrites(request))
     return refuse(
       "execution-started",
       `${request.id} can't be cancelled any more: its changes are being written.`,
       "When it is done, press “Plan the undo” on its card.",
     );
   // Its run would treat that as a failure, and undo while a Job is still running.
-  if (request.under?.run !== undefined && request.state === "verifying")
+  if (request.under?.run !== undefined && request.execution !== null)
     return refuse(
       "execution-started",
       `${request.id} is a step of run ${request.under.run}.`,
@@ -71,7 +72,7 @@ export function cancel(
     const endFacts: EndFacts = { watchEndedBy: closesPull ? "closed-pull-request" : "cancel" };
     const message = closesPull
       ? `${by.name} closed the pull request. The app stays suspended until Git is fixed.`
-      : `watching ended by ${by.name}`;
+      : withWrittenObjects(request, `watching ended by ${by.name}`);
     const next: Request = { ...request, state: "superseded", endedAt: now, says: message, endFacts };
     return {
       request: next,
@@ -109,12 +110,19 @@ export function onCalledOff(
 ): Applied | Refusal {
   if (request.state === "executing" && findLongWork(findSqlWrite(request.plan.changes) ?? {}) !== null)
     return stopLongWork(request, message, { details: { reason: message } });
-  if (request.state === "executing")
+  if (request.state === "executing" && !isBetweenWrites(request))
     return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
   if (runsCommand(request)) return leaveRunning(request, "Its run no longer waits for its result.", { now });
   const state = mayHaveChanged(request) ? "unconfirmed" : "cancelled";
   const endFacts: EndFacts = { namesState: state === "cancelled" && saysCancelled === true };
-  const next: Request = { ...request, state, endedAt: now, startBy: null, says: message, endFacts };
+  const next: Request = {
+    ...request,
+    state,
+    endedAt: now,
+    startBy: null,
+    says: withWrittenObjects(request, message),
+    endFacts,
+  };
   const event =
     state === "cancelled"
       ? auditEffect("request.cancelled", next, { details: { reason: message } })

@@ -31,8 +31,9 @@ import { tallyVotes } from "./tally.ts";
 export function claim(request: Request, event: EventOfKind<"claim">, context: LifecycleContext): Applied | Refusal {
   const refusal = checkClaimable(request, event, context);
   if (refusal !== null) return refusal;
+  const update = event.applied === undefined ? event.affected : { ...event.affected, applied: event.applied };
   const current = requireBothPolicies(
-    event.affected ? { ...request, plan: { ...request.plan, ...event.affected } } : request,
+    update ? { ...request, plan: { ...request.plan, ...update } } : request,
     event.decision,
   );
   const powers = changedPowers(request, event.decision);

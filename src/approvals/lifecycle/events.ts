@@ -6,6 +6,7 @@ import type { Assurance, DelegatedRights, Person, PersonRef } from "../../core/p
 import type { Decision, Requirement } from "../../core/policy/policy.ts";
 import type { JobKind } from "../../core/ports/store.ts";
 import type { AfterChange } from "../../core/records/after-change.ts";
+import type { PlannedRelease } from "../../core/records/applied-release.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
 import type { WorkloadState } from "../../core/records/auto-undo.ts";
 import type { HaltSetting } from "../../core/records/halt.ts";
@@ -127,6 +128,8 @@ export type ExecutorEvent =
       readonly afterChange?: AfterChange;
       /** The changes that were just decided, where the same digest may stand for another pod or state. They replace the stored ones. */
       readonly changes?: Plan["changes"];
+      /** The release as it is now. It replaces what is stored. */
+      readonly applied?: PlannedRelease;
       /** What the writes affect now. It replaces what is stored. */
       readonly affected?: Partial<Pick<Plan, "affects" | "risks" | "highlights" | "notes" | "services">>;
       /** For a plan with an undo: the workload as the change will leave it, by the plan that was just made. */
@@ -141,6 +144,8 @@ export type ExecutorEvent =
   /** `message`: what it waits for, if the card should show that. */
   | ({ readonly kind: "heartbeat"; readonly leaseMs: number; readonly message?: string } & Holder)
   | ({ readonly kind: "step-recorded"; readonly step: StepRecord } & Holder)
+  /** Changes that waited for an earlier write have had their dry run, and were decided again. */
+  | ({ readonly kind: "previewed"; readonly planned: Pick<Plan, "changes" | "services"> } & Holder)
   | ({ readonly kind: "written-all" } & Holder)
   | ({
       readonly kind: "ended";

@@ -1,5 +1,6 @@
 // Lifecycle steps of an approved request: record its writes under a fence, and store the outcome.
 
+import { withWrittenObjects } from "../../core/records/applied-progress.ts";
 import { isHttpCall } from "../../core/records/http-call.ts";
 import { podCommandDetails } from "../../core/records/pod-command.ts";
 import type { Execution, Request, StepRecord } from "../../core/records/request.ts";
@@ -126,6 +127,16 @@ function stepAudit(request: Request, step: StepRecord): Effect {
   return auditEffect("write.failed", request, { outcome, details: { ...details, ...known } });
 }
 
+export function onPreviewed(
+  request: Request,
+  event: EventOfKind<"previewed">,
+  { now }: LifecycleContext,
+): Applied | Refusal {
+  const held = checkLease(request, event, now);
+  if (held.kind === "refusal") return held;
+  return { request: { ...request, plan: { ...request.plan, ...event.planned } }, effects: [] };
+}
+
 /** Every change of the plan was written, found done, or proposed in a pull request. */
 export function onWrittenAll(
   request: Request,
@@ -160,10 +171,11 @@ export function onEnded(request: Request, event: EventOfKind<"ended">, { now }: 
       requestDetailsHint(request),
     );
   const endFacts: EndFacts = { ...event.facts, ...(event.outcome === "unconfirmed" && { isReadBackMissing: true }) };
-  const next: Request = { ...request, state: event.outcome, endedAt: now, says: event.message, endFacts };
+  const says = withWrittenObjects(request, event.message);
+  const next: Request = { ...request, state: event.outcome, endedAt: now, says, endFacts };
   const steps = request.execution?.steps ?? [];
   const written = steps.filter((step) => step.state === "written" || step.state === "found-done").length;
-  const details = { state: event.outcome, written, says: event.message };
+  const details = { state: event.outcome, written, says };
   const auditOutcome = event.outcome === "done" ? "ok" : "failed";
   const effects: Effect[] = [
     auditEffect("execution.ended", next, { outcome: auditOutcome, details }),

@@ -11,6 +11,7 @@ import {
   onHandedOver,
   onHeartbeat,
   onOrphaned,
+  onPreviewed,
   onRecovered,
   onStepRecorded,
   onWaits,
@@ -45,6 +46,8 @@ export function applyExecutorEvent(
       return onHeartbeat(request, event, context);
     case "step-recorded":
       return onStepRecorded(request, event, context);
+    case "previewed":
+      return onPreviewed(request, event, context);
     case "written-all":
       return onWrittenAll(request, event, context);
     case "ended":

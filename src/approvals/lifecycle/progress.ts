@@ -1,5 +1,6 @@
 // Lifecycle steps for a request that is replanned, expires or is superseded.
 
+import { isBetweenWrites, withWrittenObjects } from "../../core/records/applied-progress.ts";
 import { effectChanges } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import { activeVotes, type Request, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
@@ -168,7 +169,8 @@ export function supersede(
   event: EventOfKind<"supersede">,
   { now }: LifecycleContext,
 ): Applied | Refusal {
-  if (request.state !== "verifying" || !interruptingVerbs.has(event.verb) || request.plan.changes.some(isPodCommand))
+  const isWaiting = request.state === "verifying" || isBetweenWrites(request);
+  if (!isWaiting || !interruptingVerbs.has(event.verb) || request.plan.changes.some(isPodCommand))
     return refuse(
       "target-locked",
       `${request.id} is still changing the same object: ${request.plan.title}.`,
@@ -178,7 +180,7 @@ export function supersede(
     ...request,
     state: "superseded",
     endedAt: now,
-    says: `superseded by ${event.request} (${event.verb})`,
+    says: withWrittenObjects(request, `superseded by ${event.request} (${event.verb})`),
     endFacts: { watchEndedBy: "later-request", namesState: true },
   };
   const details = { state: "superseded", by: event.request, verb: event.verb };

@@ -13,10 +13,11 @@ import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { withZeros } from "../../kubernetes/omitted-zeros.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
-import { locateDocument } from "./manifests/apply-object.ts";
+import { locateDocument, prepareDocument } from "./manifests/apply-object.ts";
+import { toEntry } from "./manifests/entry.ts";
 import { fieldRemarks } from "./manifests/field-remarks.ts";
+import { locateObjects, missingPrerequisites } from "./manifests/file-objects.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
-import { splitStages } from "./manifests/stages.ts";
 import { yamlCoercionNotes } from "./rights/read-as.ts";
 
 interface Facts {
@@ -56,14 +57,21 @@ export const diff = defineRead({
     if (isRefusal(cluster)) return cluster;
     const documents = await manifests.read(args.manifest);
     if (isRefusal(documents)) return documents;
-    const stages = await splitStages(cluster, documents, args.namespace ?? null);
-    if (isRefusal(stages)) return stages;
-    const parsedManifest = { manifests, text: args.manifest, documents: stages.now };
-    const preparedDocuments = await prepareAll(cluster, parsedManifest, {
-      conflicts: "force",
-      namespace: args.namespace ?? null,
-    });
-    if (isRefusal(preparedDocuments)) return preparedDocuments;
+    const options = { conflicts: "force", namespace: args.namespace ?? null } as const;
+    const objects = await locateObjects(cluster, documents, { ...options, seed: "" });
+    if (isRefusal(objects)) return objects;
+    const missing = await Promise.all(objects.map(missingPrerequisites(cluster, objects)));
+    const comparable = objects.filter((_, index) => missing[index]?.length === 0);
+    const entries = await prepareAll(
+      cluster,
+      { manifests, text: args.manifest, documents: comparable },
+      async (object) => {
+        const prepared = await prepareDocument(cluster, object, options);
+        return isRefusal(prepared) || "conflicts" in prepared ? prepared : toEntry(prepared);
+      },
+    );
+    if (isRefusal(entries)) return entries;
+    const preparedDocuments = entries.flatMap(({ prepared }) => prepared ?? []);
     // Values are hidden last, when every secret value is known.
     const sides = preparedDocuments.flatMap(({ live, after, body }) => [live, withoutAllocated(after, [body, live])]);
     const shown = cluster.hide(sides.map(normalizeOrNull));
@@ -74,7 +82,12 @@ export const diff = defineRead({
       diffs.push({ name, text: textDiff(name, before, after) });
     }
     const remarks = cluster.hide(preparedDocuments.flatMap((prepared) => fieldRemarks(prepared).highlights));
-    return { diffs, remarks, readAs: stages.now.flatMap(yamlCoercionNotes), laterCount: stages.laterCount };
+    return {
+      diffs,
+      remarks,
+      readAs: comparable.flatMap(yamlCoercionNotes),
+      laterCount: objects.length - comparable.length,
+    };
   },
   answer: ({ diffs, readAs, remarks, laterCount }) => {
     const toNote = (text: string): Part => ({ kind: "small", text: [text] });

@@ -21,6 +21,7 @@ import { chooseTarget, type Facts, findRevisionByName } from "./rollback/choose.
 import { draftReturnToRunning, draftRollback } from "./rollback/draft.ts";
 import { checkRestartOnly } from "./rollback/healthier.ts";
 import { refuseAlreadyRunning, refuseNoRevision, refusePaused } from "./rollback/refusals.ts";
+import { type AppliedWith, withReleaseUndo } from "./rollback/release.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { workloads } from "./workloads/workloads.ts";
 
@@ -60,12 +61,18 @@ export const rollback = defineChange({
     to: parsedFlag<number | string>(revision, parseRevision),
     now: onOff("with Git: suspend the app and roll back first, then commit"),
   },
-  needs: ["clusters", "manifests", "pastChanges"],
-  observe: async (ports, args): Promise<Facts | Refusal> => {
+  needs: ["clusters", "manifests", "pastChanges", "nameCheck"],
+  observe: async (ports, args): Promise<RollbackFacts | Refusal> => {
     const live = await readWithRollouts(ports.clusters, args.target);
     if (isRefusal(live)) return live;
     const revisions = await listMarkedRevisions(ports, live);
-    return isRefusal(revisions) ? revisions : { live, revisions: await markFailedInHelm(ports, live, revisions) };
+    if (isRefusal(revisions)) return revisions;
+    const isShown = ports.nameCheck();
+    const appliedWith: AppliedWith = {
+      past: await ports.pastChanges.list(fullName(live.ref)),
+      mayName: ({ object, before, after }) => isShown(object, after ?? before ?? {}),
+    };
+    return { live, revisions: await markFailedInHelm(ports, live, revisions), appliedWith };
   },
   decide: (facts, typed, context) => {
     const { live } = facts;
@@ -78,6 +85,8 @@ export const rollback = defineChange({
   },
 });
 
+type RollbackFacts = Facts & { readonly appliedWith: AppliedWith };
+
 interface Args {
   readonly target: ObjectRef;
   readonly to: number | undefined;
@@ -85,7 +94,11 @@ interface Args {
 }
 
 /** A refusal that carries `edits` is not final: the workload's owner, Git or Helm, may still have something to change. */
-function decideRollback(facts: Facts, args: Args, { approved = [], declared }: CommandContext): Draft | Refusal {
+function decideRollback(
+  facts: RollbackFacts,
+  args: Args,
+  { approved = [], declared }: CommandContext,
+): Draft | Refusal {
   const { live, revisions } = facts;
   const { to } = args;
   const approvedChange = objectChanges(approved).find(({ object }) => fullName(object) === fullName(live.ref));
@@ -112,7 +125,9 @@ function decideRollback(facts: Facts, args: Args, { approved = [], declared }: C
 
   const restartOnly = wantsPrevious ? checkRestartOnly(facts, chosen) : null;
   if (restartOnly !== null) return forOwner(restartOnly);
-  return { ...draftRollback(facts, chosen, to), edits, ...(args.now && { isAtOnce: true }) };
+  const left = revisions.filter(({ revision }) => revision > chosen.revision);
+  const draft = withReleaseUndo(draftRollback(facts, chosen, to), live.ref, left, facts.appliedWith);
+  return { ...draft, edits, ...(args.now && { isAtOnce: true }) };
 }
 
 /** For steps of runbooks and schedules: dispatch turns a typed rollback of a Rollout into `abort` or `undo` itself. */

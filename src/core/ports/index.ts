@@ -6,6 +6,7 @@ import type { NamedCommand } from "../named/command.ts";
 import type { NamedQuery } from "../named/query.ts";
 import type { Plan } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
+import type { AppliedReleases } from "./applied-releases.ts";
 import type { BreakGlassPort } from "./break-glass.ts";
 import type { Checks } from "./checks.ts";
 import type { Clock } from "./clock.ts";
@@ -38,6 +39,7 @@ export interface Ports {
   readonly requests: Requests;
   readonly outputs: Outputs;
   readonly pastChanges: PastChanges;
+  readonly appliedReleases: AppliedReleases;
   readonly freezes: Freezes;
   readonly breakGlass: BreakGlassPort;
   readonly policy: PolicyView;

@@ -1,4 +1,5 @@
 // The port that lists the bot's past changes to an object, limited to what anybody may be shown.
+import type { RequestId } from "../ids.ts";
 import { fullName, type Locator } from "../kube/kube.ts";
 import type { Invocation, Plan } from "../records/plan.ts";
 import type { RequestState } from "../records/request-states.ts";
@@ -14,6 +15,8 @@ export interface PastChange {
   readonly timedEndedAt?: number | undefined;
   /** A phrase that names the request after a verb, such as " in inc-1 by r-4k7m2qx". It is empty for a private request. */
   readonly credit: string;
+  /** Absent for a private request. */
+  readonly request?: RequestId;
   /** The check after the change found that it made things worse. */
   readonly isWorse?: boolean;
   /** The history puts its trouble down to changes of other objects. */

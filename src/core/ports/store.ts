@@ -15,6 +15,7 @@ import type { Request } from "../records/request.ts";
 import type { RequestState } from "../records/request-states.ts";
 import type { Schedule } from "../records/run.ts";
 import type { AccountLink, SignIn } from "../records/sign-in.ts";
+import type { AppliedReleaseReads, AppliedReleaseWrites } from "./applied-releases.ts";
 import type { IssuedToken } from "./clusters.ts";
 import type { IncidentReads, IncidentWrites } from "./incidents.ts";
 import type { ExpiringReads, ExpiringWrites } from "./outputs.ts";
@@ -54,6 +55,7 @@ export interface Store extends TableReads, ExpiringReads {
   readonly quality: { get(id: string): Promise<QualityHistory | null> };
   readonly conversations: { get(id: string): Promise<Conversation | null> };
   readonly settings: { get(name: SettingName): Promise<Json | null> };
+  readonly appliedReleases: AppliedReleaseReads;
   readonly grants: GrantReads;
   readonly grantTokens: GrantTokenReads;
   readonly shells: ShellReads;
@@ -144,6 +146,7 @@ export interface Tx extends TableWrites, ExpiringWrites {
     replace(next: Grant, expectedRevision: number): Promise<boolean>;
   };
   readonly grantTokens: GrantTokenReads & GrantTokenWrites;
+  readonly appliedReleases: AppliedReleaseWrites;
   readonly shells: ShellWrites;
   readonly recordings: RecordingWrites;
   readonly reviews: ReviewReads & {

@@ -36,6 +36,7 @@ export const allJobKinds = [
   "prune",
   "erase-output",
   "erase-saved-rows",
+  "erase-manifest",
   "pager",
 ] as const;
 

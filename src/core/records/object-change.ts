@@ -25,6 +25,17 @@ export interface ObjectChange {
   readonly overwrites?: string;
   /** The plan's next change is sent only after this judge has seen this one succeed. Only `flux-fetch` is known. */
   readonly awaits?: { readonly judge: string; readonly expected: JsonObject };
+  /** No later change is sent until this one has reached its goal, as for a Job that migrates a database. */
+  readonly isAwaited?: true;
+  /** It is sent only after all earlier changes have reached their goals. */
+  readonly awaitsAll?: true;
+  /**
+   * It can't be dry-run until the plan's change of this index is written. Until then `after` is its manifest, without
+   * what the cluster adds.
+   */
+  readonly dryRunAfter?: number;
+  /** The caller may create the object, and may not read it. */
+  readonly isUnreadable?: true;
   /** The policy keeps the object from the requester, so no message names it. It is outside the digest. */
   readonly isHidden?: true;
   /** The live object, without status, managedFields and version fields; null before a creation, unless an app runs a Job anew. */

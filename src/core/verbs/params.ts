@@ -55,6 +55,8 @@ export interface Param<T> {
   readonly spell?: (text: string) => string;
   /** For `--cluster` and `--namespace`: the channel does not fill it in. */
   readonly isTypedOnly?: true;
+  /** For a document: with one of these flags, the command takes none. */
+  readonly replacedBy?: readonly string[];
   /** For targets: which kinds the verb works on. */
   readonly target?: TargetSpec;
 }
@@ -188,6 +190,17 @@ export function parsedListFlag<T>(help: ParamHelp, reader: Reader<T>): Param<T |
 /** The text of a manifest: typed in a form, uploaded, or taken from a message. */
 export function document(summary: string): Param<string> {
   return required("document", { usage: "MANIFEST", summary }, asIs);
+}
+
+/** A document that is empty if the command has one of these flags. */
+export function documentUnless(flags: readonly string[], summary: string): Param<string> {
+  return { ...document(summary), replacedBy: flags, read: (text) => text ?? "" };
+}
+
+/** The parameter for the document that a command with these arguments takes, if any. */
+export function documentKey(params: Params, typed: Readonly<Record<string, string>>): string | undefined {
+  const [key, param] = Object.entries(params).find(([, { place }]) => place === "document") ?? [];
+  return param?.replacedBy?.some((name) => typed[name] !== undefined) === true ? undefined : key;
 }
 
 /** Asked for by the verb's own form. */

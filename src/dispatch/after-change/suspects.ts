@@ -1,6 +1,5 @@
 // Describes the changes that may have done a harm, and decides who may see each of them.
 
-import { isSameObject, toChangedObject } from "../../changes/history/fields.ts";
 import { judgeHistory } from "../../changes/history/judge.ts";
 import type { Person } from "../../core/person.ts";
 import type { Suspect } from "../../core/records/after-change.ts";
@@ -62,25 +61,16 @@ export async function listSuspects(
       title: request.plan.title,
       ...(write === cause && { isCause: true }),
       userId: request.requester.userId,
-      ...(holds && findUndo(deps, request, write)),
+      ...(holds && findUndo(deps, request)),
       shownIn: isApprovedWithRun(request) ? [] : [request.card.channelId, request.askedIn.channelId],
     };
   });
   return Promise.all(described);
 }
 
-/** An `apply` of several objects has an undo for each of them. */
-export function findUndo(
-  deps: Deps,
-  request: Request,
-  { object }: Pick<Write, "object">,
-): Pick<Suspect, "undoCommand" | "isPartialUndo"> {
-  const index = request.plan.changes.findIndex(
-    (change) => change.kind === "object" && isSameObject(toChangedObject(change.object), object),
-  );
-  const whole = undoCommand(deps, request);
-  const command = (whole ?? undoCommand(deps, request, index))?.replace(/ --dry-run$/, "");
-  return command === undefined ? {} : { undoCommand: command, ...(whole === null && { isPartialUndo: true }) };
+export function findUndo(deps: Deps, request: Request): Pick<Suspect, "undoCommand"> {
+  const command = undoCommand(deps, request)?.replace(/ --dry-run$/, "");
+  return command === undefined ? {} : { undoCommand: command };
 }
 
 const outsideTitle = ({ object, manager }: Write): string =>

@@ -2,6 +2,7 @@
 // The intent is not stored with the claim, because a crash before any call would then leave a write to look up.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
+import { waitsBefore } from "../../core/records/applied-progress.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
@@ -12,6 +13,7 @@ import { applyEffectChange } from "./apply-effect.ts";
 import { applyObjectChange } from "./apply-object.ts";
 import { awaitChangeBefore } from "./await-change.ts";
 import type { MaySend } from "./context.ts";
+import { previewWaiting } from "./preview-waiting.ts";
 import { formatStopped, formatWrittenCount } from "./record-result.ts";
 import { setSetting } from "./set-setting.ts";
 import type { MustLeave } from "./shutdown.ts";
@@ -21,6 +23,8 @@ interface ApplyInput {
   readonly maySend: MaySend;
   readonly mustLeave: MustLeave;
   readonly isJustClaimed?: true;
+  /** The index of the change whose wait for earlier results is over. */
+  readonly awaited?: number;
 }
 
 export async function applyChanges(
@@ -28,23 +32,39 @@ export async function applyChanges(
   request: Request,
   input: ApplyInput,
 ): Promise<ApplyOutcome> {
-  const { holder, maySend, mustLeave } = input;
+  const mustWait = (index: number): boolean => index !== input.awaited && waitsBefore(request.plan, index);
   let current = request;
 
-  for (const [index, change] of request.plan.changes.entries()) {
+  for (const index of request.plan.changes.keys()) {
     const known = current.execution?.steps.find((step) => step.index === index);
     if (isDone(known)) continue;
+    if (known === undefined && mustWait(index)) return { kind: "waits", request: current, index };
 
-    const step: PlanStep = { index, change, holder, known, maySend, mustLeave };
-    const stop = await findReasonToStop(execution, current, { ...input, ...step });
-    if (stop !== null) return stop;
-
-    const done = (await offerChange(execution, current, step)) ?? (await applyChange(execution, current, step));
+    const done = await takeStep(execution, current, { ...input, index, known });
     if (done.kind !== "stepped") return done;
     current = done.request;
   }
 
-  return { kind: "all-written", request: current };
+  const end = request.plan.changes.length;
+  return mustWait(end) ? { kind: "waits", request: current, index: end } : { kind: "all-written", request: current };
+}
+
+async function takeStep(
+  execution: ExecutionContext,
+  stored: Request,
+  input: ApplyInput & Pick<PlanStep, "index" | "known">,
+): Promise<StepOutcome | ApplyOutcome> {
+  const { index, known, holder, maySend, mustLeave } = input;
+  const previewed = await previewWaiting(execution, stored, input);
+  if (previewed.kind !== "stepped") return previewed;
+
+  const { request } = previewed;
+  const change = request.plan.changes[index];
+  if (change === undefined) throw new Error(`${request.id} has no change ${index + 1}`);
+
+  const step: PlanStep = { index, change, holder, known, maySend, mustLeave };
+  const stop = await findReasonToStop(execution, request, { ...input, ...step });
+  return stop ?? (await offerChange(execution, request, step)) ?? applyChange(execution, request, step);
 }
 
 const isDone = (known: StepRecord | undefined): boolean =>

@@ -20,7 +20,7 @@ import { recheckBreakGlass } from "../decide/recheck-break-glass.ts";
 import { checkSamePolicy } from "../decide/same-policy.ts";
 import type { Deps } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
-import type { ApplyOutcome, ExecutionContext, ExecutionDeps } from "../handling.ts";
+import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
 import { reasonToAwaitAlarm } from "../pager/break-glass.ts";
@@ -35,11 +35,12 @@ import { storeTemporaryChange } from "../temporary/record.ts";
 import { endIfAlreadyDone } from "./already-done.ts";
 import { applyChanges } from "./apply-changes.ts";
 import { freshContextAsRequester, type JobOutcome, leaseMs, planAgain } from "./context.ts";
+import { finishExecution } from "./finish-execution.ts";
 import { isStillPlanned, type JustPlanned, takeJustPlanned } from "./just-planned.ts";
 import { checkNotStopped } from "./may-write.ts";
 import type { MustLeave } from "./shutdown.ts";
 import { transition } from "./transition.ts";
-import { eventsAfterLastWrite, handOver, startVerification, supersedeWatchers } from "./verify.ts";
+import { supersedeWatchers } from "./verify.ts";
 
 /** How long a request that can't start now waits before it is tried again. */
 const retryDelayMs = 3_000;
@@ -121,14 +122,18 @@ export async function stopEarlierWatches(executor: ExecutionDeps, request: Reque
   // Until the pull request of an undo is merged, its change is still watched: the harm may end.
   if (request.undoes !== undefined)
     return supersedeWatchers(executor, request, isUnmerged(request) ? [] : [request.undoes.request]);
+  const undone = request.plan.applied?.undoes;
+  if (undone !== undefined) return supersedeWatchers(executor, request, [undone]);
   const { verb } = request.plan.typedAs ?? request.invocation;
   if (executor.deps.verbs.get(verb)?.stops !== true) return;
   for (const key of changedObjects(request.plan.changes).map(fullName)) {
-    const watched = await executor.deps.store.requests.list({ states: ["verifying"], object: key, limit: 20 });
+    // A release that waits between two writes is still executing.
+    const states = ["verifying", "executing"] as const;
+    const watched = await executor.deps.store.requests.list({ states, object: key, limit: 20 });
     await supersedeWatchers(
       executor,
       request,
-      watched.map((item) => item.id),
+      watched.filter((item) => item.id !== request.id).map((item) => item.id),
     );
   }
 }
@@ -187,6 +192,7 @@ async function replanAndClaim(
       drift: planDrift(request.plan, plan),
       ...(breakGlass === undefined ? {} : { breakGlass }),
       ...(afterChange && { afterChange }),
+      ...(plan.applied && { applied: plan.applied }),
       ...(dependsOnMoreThanDigest(plan) && { changes: plan.changes }),
       ...((plan.affects ?? plan.services) && { affected: affectedUpdate(plan) }),
       ...(plannedSync(plan) === null && findPodCommand(plan.changes)?.mode !== "job" ? {} : { as: requester }),
@@ -257,36 +263,4 @@ export async function freeUnlessClaimed(deps: Pick<Deps, "store">, id: RequestId
   await deps.store.transact(async (tx) => {
     if ((await tx.requests.get(id))?.state !== "executing") await tx.locks.free(id);
   });
-}
-
-/** If everything is written, starts watching the result. Otherwise ends the request with what is known per object. */
-export async function finishExecution(
-  execution: ExecutionContext,
-  request: Request,
-  end: { readonly holder: Holder; readonly carried: ApplyOutcome },
-): Promise<void> {
-  const { deps } = execution;
-  const { holder, carried } = end;
-  if (carried.kind === "lost") {
-    deps.log.warn("execution was taken over", { request: request.id, says: carried.message });
-    return;
-  }
-  if (carried.kind === "left") return handOver(deps, request, holder);
-  if (carried.kind === "stopped") {
-    await transition(deps, request.id, {
-      kind: "ended",
-      ...holder,
-      outcome: carried.outcome,
-      message: carried.message,
-    });
-    return;
-  }
-  if (carried.request.state === "verifying") return startVerification(execution, carried.request, holder);
-  const [event, ...followedBy] = eventsAfterLastWrite(holder);
-  const written = await transition(deps, request.id, event, { followedBy });
-  if (isRefusal(written)) {
-    deps.log.error("written but not recorded as such", { request: request.id, says: written.message });
-    return;
-  }
-  startVerification(execution, written, holder);
 }

@@ -2,12 +2,13 @@
 
 import { displayedObject } from "../../changes/hidden-change.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
+import { isPartlyWritten } from "../../core/records/applied-progress.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { type Request, writtenAsApproved } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ChangeStep, ExecutionContext, StepOutcome } from "../handling.ts";
 import { finishChange, needsFinishing } from "./finish-change.ts";
-import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { createdUid, lostOrHalted, recordChangeStep } from "./step.ts";
 import { eventsAfterLastWrite } from "./verify.ts";
 import { formatChangedPaths, type WriteResult } from "./write-change.ts";
 
@@ -42,13 +43,14 @@ async function recordWritten(
   execution: ExecutionContext,
   request: Request,
   task: Task,
-  { resourceVersion, auditId, stamps }: Result<"written">,
+  { resourceVersion, auditId, stamps, uid }: Result<"written">,
 ): Promise<StepOutcome> {
   const says = isEviction(task.change.call) ? "Evicted." : writtenAsApproved;
-  const isLast = task.index === request.plan.changes.length - 1 && !needsFinishing(task.change);
+  const isAtEnd = task.index === request.plan.changes.length - 1;
+  const isLast = isAtEnd && !needsFinishing(task.change) && task.change.isAwaited !== true;
   const ending = { ...task, followedBy: isLast ? eventsAfterLastWrite(task.holder) : [] };
   const record = { state: "written", says, resourceVersion, auditId, stamps } as const;
-  const step = await recordChangeStep(execution, request, ending, record);
+  const step = await recordChangeStep(execution, request, ending, { ...record, ...createdUid(request, task, uid) });
   if (isRefusal(step)) return lostOrHalted(step);
 
   await finishChange(execution, request, task);
@@ -59,11 +61,11 @@ async function recordChanged(
   execution: ExecutionContext,
   request: Request,
   task: Task,
-  { paths, resourceVersion, auditId, stamps }: Result<"changed">,
+  { paths, resourceVersion, auditId, stamps, uid }: Result<"changed">,
 ): Promise<StepOutcome> {
   const message = formatChangedPaths(task.change, paths);
   const record = { state: "changed", says: message, resourceVersion, auditId, stamps } as const;
-  const step = await recordChangeStep(execution, request, task, record);
+  const step = await recordChangeStep(execution, request, task, { ...record, ...createdUid(request, task, uid) });
   return isRefusal(step) ? lostOrHalted(step) : { kind: "stopped", outcome: "failed", message };
 }
 
@@ -88,6 +90,8 @@ export const formatStopped = (request: Request, refusal: Refusal): string =>
 
 /** Says how many changes were written, so that a person who froze or halted midway knows what they stopped. */
 export function formatWrittenCount(request: Request): string {
+  // The end of such a request names its objects.
+  if (isPartlyWritten(request)) return "";
   const all = request.plan.changes.length;
   const done = (request.execution?.steps ?? []).filter(
     ({ state }) => state === "written" || state === "found-done",

@@ -3,36 +3,26 @@
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
-import { requireEach } from "../../approvals/policy/strictest.ts";
-import { solveQuorum } from "../../approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { releaseIn } from "../../core/records/helm.ts";
-import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { objectChanges } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
-import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/records/request.ts";
+import { isUnmerged, type Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { findSql } from "../../core/records/sql.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../cluster-config.ts";
-import { decideAgain } from "../decide/decide-again.ts";
-import { refuseDenied } from "../decide/denied.ts";
 import { executorFor } from "../decide/last-known.ts";
-import { recheckBreakGlass } from "../decide/recheck-break-glass.ts";
 import { refreshIdentities } from "../decide/refresh-identities.ts";
-import { lookUpVoters } from "../decide/voters.ts";
-import type { Deps } from "../deps.ts";
-import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
-import { checkStart, findVerb } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
-import { boundToDeleted, newlyDeleted } from "../plan/newly-deleted.ts";
 import { haltFor } from "../request/on-hold.ts";
-import { formatRequestAgainHint } from "../resolve/command-text.ts";
 import { applyChanges } from "./apply-changes.ts";
 import { contextAsRequester, type JobOutcome, leaseMs } from "./context.ts";
-import { finishExecution, stopEarlierWatches } from "./execute.ts";
-import { checkMayWrite } from "./may-write.ts";
+import { stopEarlierWatches } from "./execute.ts";
+import { finishExecution } from "./finish-execution.ts";
 import type { MustLeave } from "./shutdown.ts";
+import { checkMayResume } from "./still-allowed.ts";
 import { transition } from "./transition.ts";
 import { startVerification } from "./verify.ts";
 
@@ -82,29 +72,11 @@ export async function recover(usual: ExecutionDeps, id: RequestId, mustLeave: Mu
   const carried = await applyChanges(acting, taken, {
     holder,
     mustLeave,
-    maySend: async (now) => {
-      const plan = await withPresentEffects(acting, now);
-      if (isRefusal(plan)) return plan;
-      const refusal = await checkStillAllowed(deps, { ...now, plan });
-      return refusal ?? (undoes ? acting.undoChecks.checkFits(acting, undoes) : null);
-    },
+    maySend: async (now) =>
+      (await checkMayResume(acting, now)) ?? (undoes ? acting.undoChecks.checkFits(acting, undoes) : null),
   });
   await finishExecution(acting, taken, { holder, carried });
   return { kind: "done" };
-}
-
-/** While the bot was down, a namespace may have got objects that nobody agreed to delete. */
-async function withPresentEffects(execution: ExecutionContext, request: Request): Promise<Plan | Refusal> {
-  const { deps, requester } = execution;
-  const action = findVerb(deps, request.invocation.verb);
-  if (request.plan.affects === undefined || action === undefined) return request.plan;
-  if (isRefusal(requester)) return requester;
-  const plan = boundToDeleted(request.plan, await execution.portsFor(requester, action).withAffected(request.plan));
-  if (isRefusal(plan)) return plan;
-  // A part of the plan may have run, so its harms can't be compared.
-  if (newlyDeleted(request.plan, plan).length === 0) return { ...request.plan, affects: plan.affects ?? {} };
-  const message = "It would also delete objects that were not there when it was approved.";
-  return refuse("plan-drifted", message, formatRequestAgainHint(deps.verbs, request));
 }
 
 /** Acts as the requester. If they are gone and no cluster of the plan impersonates, the bot checks as itself. */
@@ -134,32 +106,4 @@ function uncheckedEnd(
     outcome: "unknown",
     message: `Outcome unknown. ${why} Check the objects before you request it again.`,
   };
-}
-
-/**
- * A change that was not sent before the interruption starts only if it could be claimed now: in time, allowed, not
- * frozen, and with approvals that still count. A merge or a sync has a deadline of its own, in place of `startBy`.
- */
-export async function checkStillAllowed(deps: Deps, request: Request): Promise<Refusal | null> {
-  const options = { throughFreezes: goesThroughFreezes(deps, request) };
-  const blocker = (await checkMayWrite(deps, request, options)) ?? (await checkStart(deps, request));
-  if (blocker !== null) return blocker;
-  if (request.state === "executing" && request.startBy !== null && deps.clock.now() >= request.startBy) {
-    return refuse(
-      "expired",
-      "The approval expired while the bot was down.",
-      formatRequestAgainHint(deps.verbs, request),
-    );
-  }
-  const decision = await decideAgain(deps, request, request.plan, options);
-  if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny") return refuseDenied(decision, { verb: request.invocation.verb });
-  const fresh = decision.kind === "approvals" ? decision.requirement : null;
-  const { requirement } = request;
-  const needed = requirement === null || fresh === null ? (requirement ?? fresh) : requireEach(requirement, fresh);
-  const { eligibilities, unknown } = await lookUpVoters(deps.people, request);
-  if (unknown !== null) return unknown;
-  if (solveQuorum({ ...request, requirement: needed }, eligibilities).met) return null;
-  if (activeBreakGlassUse(request) !== null) return recheckBreakGlass(deps, request, request.plan);
-  return refuse("not-eligible", "The approvals no longer count.", formatRequestAgainHint(deps.verbs, request));
 }

@@ -49,7 +49,7 @@ export async function send(
     requestId: request.id,
     deadlineMs: writeDeadlineMs,
     unstablePaths,
-    mayBeGone: change.operation === "delete" && request.invocation.args.others !== undefined,
+    mayBeGone: change.operation === "delete" && (request.invocation.args.others ?? request.plan.applied) !== undefined,
     checkBeforeSend: async () => {
       const refusal = await checkNotStopped(deps, held);
       return refusal ?? (deps.clock.now() + writeDeadlineMs <= leaseUntil ? null : "late");

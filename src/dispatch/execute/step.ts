@@ -1,6 +1,7 @@
 // Records what happened to one change of a request, guarded by the fencing token of its runner.
 import type { ExecutorEvent } from "../../approvals/lifecycle/events.ts";
 import { changeView } from "../../changes/view.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { PlannedChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
@@ -24,6 +25,15 @@ export async function recordChangeStep(
   };
   const { holder, followedBy = [] } = task;
   return transition(execution.deps, request.id, { kind: "step-recorded", ...holder, step: record }, { followedBy });
+}
+
+/** A release knows its members by their uids. */
+export function createdUid(
+  { plan }: Request,
+  { change }: { readonly change: PreviewedChange },
+  uid: string,
+): Pick<StepRecord, "createdId"> {
+  return plan.applied !== undefined && change.operation === "create" && uid !== "" ? { createdId: uid } : {};
 }
 
 export function lostOrHalted(refusal: Refusal): EarlyOutcome {

@@ -16,7 +16,7 @@ import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from ".
 import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { finishChange } from "./finish-change.ts";
 import { throttleRetriesFor, type WaitContext } from "./retry-throttled.ts";
-import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { createdUid, lostOrHalted, recordChangeStep } from "./step.ts";
 import { transition } from "./transition.ts";
 import {
   formatChangedPaths,
@@ -151,10 +151,13 @@ async function confirmDone(
     const changed = await recordChangeStep(execution, request, task, { state: "changed", says: message });
     return isRefusal(changed) ? lostOrHalted(changed) : { kind: "stopped", outcome: "failed", message };
   }
+  // Somebody else may have created the same object, and no undo may delete theirs.
+  const isOwn = textAt(live, "metadata", "annotations", requestAnnotation) === request.id;
   const step = await recordChangeStep(execution, request, task, {
     state: "found-done",
     says: "Already done when checked.",
     stamps: foundStamps(live ?? {}, request.id),
+    ...(isOwn && createdUid(request, task, textAt(live, "metadata", "uid"))),
   });
   if (isRefusal(step)) return lostOrHalted(step);
   await finishChange(execution, request, task);

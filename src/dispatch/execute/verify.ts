@@ -47,12 +47,21 @@ export function eventsAfterLastWrite(holder: Holder): readonly [ExecutorEvent, E
 
 /** Starts watching. Stops an earlier watch of the same request, whose fence no longer lets it record anything. */
 export function startVerification(execution: ExecutionContext, request: Request, holder: Holder): void {
+  startWatching(execution, request, (signal) => verify(execution, { request, holder, signal }));
+}
+
+/** Runs the work in the background. Its signal aborts when the request is ended by another, and at shutdown. */
+export function startWatching(
+  execution: ExecutionContext,
+  request: Request,
+  work: (signal: AbortSignal) => Promise<void>,
+): void {
   const { watchers, deps } = execution;
   stopWatching(watchers, request.id);
   const abort = new AbortController();
   const span = { name: "verification", request: request.id } as const;
   const ended = (deps.spans ?? noSpans)
-    .within(span, () => verify(execution, { request, holder, signal: abort.signal }))
+    .within(span, () => work(abort.signal))
     .catch((error: unknown) =>
       deps.log.error("verification failed", { request: request.id, error: error instanceof Error ? error : undefined }),
     )
@@ -62,13 +71,16 @@ export function startVerification(execution: ExecutionContext, request: Request,
   watchers.set(request.id, { abort, ended });
 }
 
-interface VerifyContext {
+export interface VerifyContext {
   readonly request: Request;
   readonly holder: Holder;
   readonly signal: AbortSignal;
 }
 
-async function verify(execution: ExecutionContext, context: VerifyContext): Promise<void> {
+type Followed = ReturnType<typeof finalOutcome> & { readonly facts: EndFacts };
+
+/** Watches the plan's goals under the lease. Returns null if the signal has aborted, or the request is no longer held. */
+export async function followGoals(execution: ExecutionContext, context: VerifyContext): Promise<Followed | null> {
   const { deps } = execution;
   const { request, holder, signal } = context;
   const timeout = new AbortController();
@@ -84,7 +96,7 @@ async function verify(execution: ExecutionContext, context: VerifyContext): Prom
     timeout.abort();
   };
   const heartbeat = keepLeaseAlive(deps, request, { holder, signal: stop, lost });
-  if (request.afterChange !== undefined) execution.checks.start(request, stop);
+  if (request.state === "verifying" && request.afterChange !== undefined) execution.checks.start(request, stop);
   let tookTooLong = false;
   let outcomes: readonly GoalOutcome[] = [];
   try {
@@ -94,9 +106,16 @@ async function verify(execution: ExecutionContext, context: VerifyContext): Prom
     timeout.abort();
     await Promise.all([timer, heartbeat]);
   }
-  if (signal.reason === shutdownReason) return handOver(deps, request, holder);
-  if (signal.aborted || isLost) return;
-  const followed = finalOutcome(outcomes, tookTooLong, request.plan.verifyWithinMs);
+  if (signal.aborted || isLost) return null;
+  return { ...finalOutcome(outcomes, tookTooLong, request.plan.verifyWithinMs), facts: joinFacts(outcomes) };
+}
+
+async function verify(execution: ExecutionContext, context: VerifyContext): Promise<void> {
+  const { deps } = execution;
+  const { request, holder, signal } = context;
+  const result = await followGoals(execution, context);
+  if (result === null) return signal.reason === shutdownReason ? handOver(deps, request, holder) : undefined;
+  const { facts, ...followed } = result;
   const confirm = followed.outcome === "done" ? await confirmResult(deps, request) : null;
   const end =
     confirm !== null && typeof confirm !== "function"
@@ -105,7 +124,7 @@ async function verify(execution: ExecutionContext, context: VerifyContext): Prom
   const ended = await transition(
     deps,
     request.id,
-    { kind: "ended", ...holder, ...end, facts: joinFacts(outcomes) },
+    { kind: "ended", ...holder, ...end, facts },
     {
       also: async (tx, next) => {
         if (next.state === "done" && next.plan.followUp !== null)
@@ -337,7 +356,7 @@ export async function supersedeWatchers(
   by: Request,
   ids: readonly RequestId[],
 ): Promise<void> {
-  const verb = by.undoes === undefined ? by.invocation.verb : "undo";
+  const verb = (by.undoes ?? by.plan.applied?.undoes) === undefined ? by.invocation.verb : "undo";
   for (const id of ids) {
     const ended = await transition(execution.deps, id, { kind: "supersede", verb, request: by.id });
     if (!isRefusal(ended)) stopWatching(execution.watchers, id);

@@ -21,6 +21,7 @@ import { returnedStamps } from "../../kubernetes/write-stamps.ts";
 
 /** What the API server's answer says about a write that it stored. */
 interface Stored {
+  readonly uid: string;
   readonly resourceVersion: string;
   readonly auditId: string | null;
   readonly stamps: readonly string[];
@@ -87,7 +88,8 @@ async function readAndWrite(input: WriteInput): Promise<WriteResult> {
   const paths = unapprovedPaths(change, outcome.stored, input.unstablePaths);
   const stamps = [...returnedStamps(outcome.stored ?? {})];
   if (outcome.takeoverVersion !== undefined) stamps.push(outcome.takeoverVersion);
-  const stored = { resourceVersion, auditId: outcome.auditId, stamps };
+  const uid = textAt(outcome.stored ?? undefined, "metadata", "uid");
+  const stored = { uid, resourceVersion, auditId: outcome.auditId, stamps };
   return paths.length === 0 ? { kind: "written", ...stored } : { kind: "changed", paths, ...stored };
 }
 
@@ -122,6 +124,8 @@ function notSent(why: Refusal | "late"): WriteResult {
  * same versions. An eviction has none.
  */
 export async function readFresh(cluster: Cluster, change: PreviewedChange): Promise<KubeObject | null | Refusal> {
+  // Its POST fails if the name is taken.
+  if (change.isUnreadable === true) return null;
   return cluster.readToWrite(change.object, changeSubresource(change));
 }
 

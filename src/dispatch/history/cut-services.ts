@@ -1,6 +1,5 @@
 // Finds the request that cut a Service off, for a diagnosis that finds the Service at fault.
 
-import { toChangedObject } from "../../changes/history/fields.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { DiagnosedProblem } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
@@ -44,7 +43,7 @@ export async function findCuttingRequest(deps: Deps, person: Person, problem: Pr
     userId: request.requester.userId,
     object: service.by.object,
     shownIn: [],
-    ...findUndo(deps, request, { object: toChangedObject(service.by.object) }),
+    ...findUndo(deps, request),
   };
   const isPrivate = (await deps.store.incidents.privateIncidentsFor([request.id])).has(request.id);
   return !isPrivate && (await maySee(deps, suspect, [person])) ? suspect : null;

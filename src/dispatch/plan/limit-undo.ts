@@ -58,11 +58,7 @@ function limitAdvice(undo: Extract<Undo, { kind: "none" }>, effects: Effects): U
   else if (losesPodsOfNode(effects) && changes.some(({ operation }) => operation === "update"))
     sentences.push("That brings no deleted pod back.");
 
-  const because = sentences.join(" ");
-  if (undo.offers === undefined) return { ...undo, because };
-
-  const offers = undo.offers.filter(({ change = 0 }) => !gone.some((one) => one === changes[change]));
-  return { ...undo, because, offers };
+  return { ...undo, because: sentences.join(" ") };
 }
 
 const keyOf = ({ object }: PreviewedChange): string => placeKey(objectPlace(object));

@@ -11,7 +11,8 @@ export function lockKeys(plan: Plan): readonly string[] {
   // Helm applies the unchanged objects too, and would overwrite what another request writes during its hooks.
   const applied = release === undefined ? [] : [...changedObjects([release]), ...release.unchanged];
   const committed = changedObjects(plan.changes.filter(({ kind }) => kind === "commit"));
-  return [...new Set([...lockedChanges(plan), ...[...applied, ...committed].map(fullName)])].sort();
+  const set = plan.applied === undefined ? [] : [`release ${plan.applied.name} in ${plan.applied.clusterUid}`];
+  return [...new Set([...lockedChanges(plan), ...[...applied, ...committed].map(fullName), ...set])].sort();
 }
 
 /** One key for each change: a release can have thousands of objects. */

@@ -13,7 +13,8 @@ const places: ReadonlySet<string> = new Set(["target", "release", "namespace", "
 
 export function markCopies(plan: Plan, { action, args }: Pick<PlanInput, "action" | "args">): Plan {
   // YAML can spell a value in many ways, so all that follows from a manifest counts as typed.
-  if (Object.values(action.params).some(({ place }) => place === "document")) return plan;
+  const hasManifest = Object.values(action.params).some(({ place }) => place === "document");
+  if (hasManifest && plan.applied?.undoes === undefined) return plan;
   const isCopy = (before: Json, after: Json): boolean => {
     const revealed = after === null ? [] : maskSides(before, after, redactedMask).revealed;
     if (revealed.length === 0) return false;

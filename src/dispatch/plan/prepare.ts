@@ -106,11 +106,11 @@ async function observeAndDecide(ports: Ports, { action, args, commandContext }: 
 }
 
 async function planDirectly({ config }: PlanContext, ports: Ports, input: PlanInput): Promise<DryRunDraft | Refusal> {
-  const { approved } = input.commandContext;
+  const { approved, person } = input.commandContext;
   const decided = await observeAndDecide(ports, input);
   if (isRefusal(decided)) return decided;
   const changes = await previewAll(
-    { config, clusters: ports.clusters, isApproved: approved !== undefined, approved },
+    { config, clusters: ports.clusters, person, isApproved: approved !== undefined, approved },
     decided.changes.map((change) => withApprovedBinding(change, approved)),
   );
   if (isRefusal(changes)) return changes;

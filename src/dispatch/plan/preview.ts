@@ -5,7 +5,9 @@ import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { sameJson } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import { isOfKind } from "../../core/records/applied-release.ts";
 import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
 import { type Change, objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -18,6 +20,8 @@ import { countKeptPods } from "./kept-pods.ts";
 
 interface PreviewContext extends Pick<Deps, "config"> {
   readonly clusters: Clusters;
+  /** Whose call it is, for a change with a role of its own. */
+  readonly person?: Person;
   /** The changes are approved, and planned again before they run. */
   readonly isApproved: boolean;
   /** Those changes as they were stored. */
@@ -33,11 +37,27 @@ export async function previewAll(
 ): Promise<readonly PlannedChange[] | Refusal> {
   const planned = await mapConcurrently(changes, concurrency, async (change) => {
     if (change.kind !== "object") return change;
-    const previewed = await preview(context, change);
+    if (change.dryRunAfter !== undefined) return asInManifest(context, change);
+    const previewed = await preview(withRole(context, change), change);
     return isRefusal(previewed) && change.isHidden === true ? hiddenRefusal(previewed) : previewed;
   });
   const refusal = planned.find(isRefusal);
   return refusal ?? planned.filter((change): change is PlannedChange => !isRefusal(change));
+}
+
+function withRole(context: PreviewContext, { role }: ObjectChange): PreviewContext {
+  const { clusters, person } = context;
+  if (role === undefined || person === undefined) return context;
+  return { ...context, clusters: clusters.as({ kind: "person", person, role }) };
+}
+
+/** A dry run's answer has tags in place of a Secret's values, and so must this. */
+function asInManifest({ clusters }: PreviewContext, change: ObjectChange): PreviewedChange | Refusal {
+  const cluster = clusters.get(change.object.cluster);
+  if (cluster === null) return noSuchCluster(change.object.cluster);
+
+  const manifest = normalizeForChange(change, mapAt(change.call.body));
+  return { ...change, after: isOfKind(change.object, "secrets") ? cluster.hide(manifest) : manifest };
 }
 
 /**

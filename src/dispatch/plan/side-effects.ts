@@ -12,14 +12,14 @@ import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import { type CommitChange, findCommit } from "../../core/records/git.ts";
 import { helmUpgradeVerb, isEditViaHelm, releaseIn, type SameAs } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import type { Invocation, Plan } from "../../core/records/plan.ts";
+import { type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { promotionVerb } from "../../core/verbs/verb-names.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { changedImages } from "../../kubernetes/find-images.ts";
 import { riskFields } from "./risk-kinds.ts";
 
 interface Context {
-  readonly plan: Pick<Plan, "changes" | "risks" | "typedAs">;
+  readonly plan: Pick<Plan, "changes" | "risks" | "typedAs" | "applied">;
   readonly asked: Invocation;
   readonly environmentOf: (cluster: string) => string;
 }
@@ -27,6 +27,7 @@ interface Context {
 type CausedCommand = Invocation & { readonly cause: string };
 
 export function sideEffectQuestions(context: Context): readonly StepQuestion[] {
+  if (context.plan.applied !== undefined) return deletionQuestions(context);
   const commit = findCommit(context.plan.changes);
   if (commit === undefined) return upgradeQuestions(context);
   const waiting = commit.waiting.objects.flatMap((change) => waitingQuestions(context, commit, change));
@@ -36,6 +37,15 @@ export function sideEffectQuestions(context: Context): readonly StepQuestion[] {
     ...syncs.flatMap((sync) => syncQuestions(context, commit, sync)),
     ...waiting,
   ];
+}
+
+/** A release deletes with --prune, in an undo, and to replace a Job. Each deletion needs what a typed one would. */
+function deletionQuestions(context: Context): readonly StepQuestion[] {
+  const deletions = objectChanges(context.plan.changes).filter(({ operation }) => operation === "delete");
+  return deletions.map((change) => {
+    const cause = `It also deletes ${change.object.kind.kind} ${change.object.name}`;
+    return typedStep(context, change, { verb: "delete", args: { target: exactName(change.object) }, cause });
+  });
 }
 
 const waitingCause = "The sync would also deploy commits that wait in the branch";

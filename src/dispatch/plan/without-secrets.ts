@@ -36,9 +36,7 @@ function withObjectsShown(plan: Plan, clusters: Clusters): Plan {
   });
   // Copies of other manifests are not secret, so such a plan keeps its command after its end, and can be undone.
   const isSensitive = objects.some((change) => isSecret(change.object.kind)) || collectSecretValues(all).length > 0;
-  // An offered undo spells out old values, which may be among the hidden ones.
-  const undo = plan.undo.kind === "none" && plan.undo.offers ? { ...plan.undo, offers: [] } : plan.undo;
-  return { ...plan, changes, undo, sensitive: plan.sensitive || isSensitive };
+  return { ...plan, changes, sensitive: plan.sensitive || isSensitive };
 }
 
 const isSecret = ({ group, kind }: Kind): boolean => group === "" && kind === "Secret";

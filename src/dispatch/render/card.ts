@@ -34,6 +34,7 @@ import {
 } from "../../core/messages/message.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
+import { isBetweenWrites } from "../../core/records/applied-progress.ts";
 import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import { findRunbookChange } from "../../core/records/plan.ts";
 import { findPodCommand } from "../../core/records/pod-command.ts";
@@ -62,7 +63,7 @@ import { commitStepParts } from "./commit-steps.ts";
 import { cardLookups, contextOnCard, lookupParts, whyParts } from "./context.ts";
 import { drainStepParts } from "./drain-steps.ts";
 import { maintenanceButtons, stepOfferButtons } from "./maintenance-buttons.ts";
-import { endButtons, offerButtons, reminderParts } from "./next-buttons.ts";
+import { endButtons, hasEndButtons, offerButtons, reminderParts } from "./next-buttons.ts";
 import { accessText, denialText, outcomeText, unusualStepParts } from "./outcome.ts";
 import { wholeReasonParts } from "./reason.ts";
 import { requesterInResult } from "./requester-mention.ts";
@@ -296,6 +297,8 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
   if (request.state === "failed" && request.execution?.steps[0]?.offer !== undefined) return stepOfferButtons(request);
   if (isBeforeCommit(request))
     return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Cancel and roll back", value }] }];
+  if (isBetweenWrites(request))
+    return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Stop before the rest", value }] }];
   if (request.state === "verifying" && findRunbookChange(request.plan) !== undefined)
     return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Progress", value: `runs ${request.id}` }] }];
   if (request.state === "verifying" && request.plan.end?.canary !== undefined)
@@ -310,7 +313,7 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
       { kind: "buttons", buttons: [...undoButtons(request, undoCommand), ...deletionButtons(request, progress), stop] },
     ];
   }
-  if (isOver(request) && undoCommand !== null && request.execution !== null) {
+  if (hasEndButtons(request, undoCommand)) {
     const keep: readonly Button[] = mayStillUndo(request)
       ? [{ action: "cancel-request", label: "Keep the change", value }]
       : [];
@@ -362,7 +365,7 @@ export function resultMessage(request: Request, undoCommand: string | null): Mes
     ...leftCommitParts(request),
     ...unusualStepParts(request),
   ];
-  if (undoCommand !== null && request.execution !== null)
+  if (hasEndButtons(request, undoCommand))
     parts.push(...reminderParts(request), { kind: "buttons", buttons: endButtons(request, undoCommand) });
   return message(formatNotice(request), parts);
 }

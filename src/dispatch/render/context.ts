@@ -54,7 +54,7 @@ export function whyParts(request: Request, { incident, finding }: ShownContext):
  * for that. Only the warning about Slack's last answer comes later.
  */
 function whoText(request: Request): Text {
-  const { requester, reason, beneficiary, authors, tickets = [], version, incident, context } = request;
+  const { requester, reason, beneficiary, authors, tickets = [], version, incident } = request;
   // An automatic undo has its own line that says why it runs. Its reason is that of the original change.
   if (request.undoes !== undefined) return ["In the name of ", ...requesterText(requester), ...answerAgeText(request)];
   // The person behind an agent did not type the request, and must learn of it.
@@ -62,7 +62,7 @@ function whoText(request: Request): Text {
   const isByAgent = requester.agent !== undefined && !mayBeTerminal(requester.agent);
   const times = request.proposed?.count ?? 1;
   const others = authors.filter(({ userId }) => userId !== requester.userId);
-  const isExplained = incident !== undefined || context?.finding !== undefined;
+  const isExplained = explainsItself(request);
   const noReason = isExplained ? "" : ": no reason given";
   return [
     ...(reason === null && isExplained && incident === undefined ? ["Requested by "] : []),
@@ -127,4 +127,9 @@ export function lookupParts(lookups: Lookups | undefined, place: "card" | "form"
     ...lines.filter(({ isWarning }) => isWarning).map(({ text }): Piece => ({ kind: "text", icon: "warn", text })),
     ...(small.length === 0 ? [] : [{ kind: "small", text: small.flatMap((text) => [" ", ...text]).slice(1) } as const]),
   ];
+}
+
+/** The title of a release's undo, or of its rest, names the request that it is about. */
+function explainsItself({ incident, context, plan: { applied } }: Request): boolean {
+  return (incident ?? context?.finding ?? applied?.undoes ?? applied?.continues) !== undefined;
 }

@@ -2,14 +2,29 @@
 
 import { commitAgainButtons, leavesCommit } from "../../changes/render/stopped-commit.ts";
 import type { Button, Part } from "../../core/messages/message.ts";
-import type { Request } from "../../core/records/request.ts";
+import { isPartlyWritten } from "../../core/records/applied-progress.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
+
+export const hasEndButtons = (request: Request, undoCommand: string | null): boolean =>
+  isOver(request) && request.execution !== null && (undoCommand !== null || releaseButtons(request).length > 0);
 
 export const endButtons = (request: Request, undoCommand: string | null): readonly Button[] => [
   ...commitAgainButtons(request),
   ...offerButtons(request),
+  ...releaseButtons(request),
   ...(undoCommand === null ? [] : [planUndoButton(request, undoCommand)]),
 ];
+
+/** What a release has left to do: the writes that were not sent, or the deletion of what its file no longer has. */
+function releaseButtons(request: Request): readonly Button[] {
+  const { id, state, plan } = request;
+  if (isOver(request) && isPartlyWritten(request))
+    return [{ action: "run-command", label: "Try the rest", value: `apply --continue ${id}` }];
+
+  const value = state === "done" ? plan.applied?.deleteAbsent : undefined;
+  return value === undefined ? [] : [{ action: "run-command", label: "Delete what left the file", value }];
+}
 
 const planUndoButton = (request: Request, value: string): Button => ({
   action: "run-command",

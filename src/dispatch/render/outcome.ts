@@ -34,6 +34,8 @@ export function unusualStepParts(request: Request): readonly Piece[] {
   const { state, plan, execution } = request;
   const isPlain = ({ state, index, says }: StepRecord): boolean =>
     state === "written" && (plan.access !== undefined || plan.changes[index]?.kind === "object" || says === "");
+  // Its outcome names what was and wasn't written, and a release may have hundreds of objects.
+  if (plan.applied !== undefined && plan.changes.length > 1) return [];
   // The commit's own steps already show this.
   if (plan.changes.length === 1 && execution?.commit?.commit !== undefined) return [];
   return state === "done" && execution?.steps.every(isPlain) === true ? [] : stepParts(request);

@@ -15,10 +15,12 @@ export async function findAuthors(
   deps: Pick<Deps, "people" | "store">,
   document: CommandInput["document"],
   requester: Person,
-  { triggeredBy }: Pick<Plan, "triggeredBy">,
+  { triggeredBy, applied }: Pick<Plan, "triggeredBy" | "applied">,
 ): Promise<readonly PersonRef[] | Refusal> {
   const triggered = triggeredBy === undefined ? [] : await whoTriggered(deps.store.requests, triggeredBy);
-  const others = new Set([...(document?.authorUserIds ?? []), ...triggered]);
+  const continued = applied?.continues === undefined ? null : await deps.store.requests.get(applied.continues);
+  const senders = continued === null ? [] : [continued.requester, ...continued.authors].map(({ userId }) => userId);
+  const others = new Set([...(document?.authorUserIds ?? []), ...triggered, ...senders]);
   others.delete(requester.account.userId);
   const authors: PersonRef[] = [];
   for (const userId of others) {

@@ -7,8 +7,9 @@ import type { Json } from "../../core/json/json.ts";
 import { message, person } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
+import { isPartlyWritten } from "../../core/records/applied-progress.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
-import type { Invocation, OfferedUndo } from "../../core/records/plan.ts";
+import type { Invocation } from "../../core/records/plan.ts";
 import { isApprovedWithRun, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
 import { hasWrittenNothing } from "../../core/records/unwritten.ts";
@@ -95,16 +96,18 @@ export function buildReplacedCard(request: Request, changed: readonly string[]):
 }
 
 /** An object that the request did not write may be somebody else's by now. */
-function findOffer({ plan: { undo, changes }, execution }: Request, change?: number): OfferedUndo | undefined {
+function findUndoInvocation({ plan: { undo, changes }, execution }: Request): Invocation | undefined {
+  if (undo.kind === "command") return undo.invocation;
   const written = execution?.steps.filter(({ state }) => state === "written" || state === "found-done") ?? [];
-  const isWritten = written.length === changes.length || written.some(({ index }) => index === change);
-  return isWritten && undo.kind === "none" ? undo.offers?.find((offer) => offer.change === change) : undefined;
+  return written.length === changes.length
+    ? undo.offers?.find(({ change }) => change === undefined)?.invocation
+    : undefined;
 }
 
-/** With `change`, it may undo only the plan's change of that index. */
-export function undoCommand(deps: Pick<Deps, "verbs">, request: Request, change?: number): string | null {
-  const { undo } = request.plan;
-  const { invocation } = (undo.kind === "none" ? findOffer(request, change) : undo) ?? {};
+export function undoCommand(deps: Pick<Deps, "verbs">, request: Request): string | null {
+  const { undo, applied } = request.plan;
+  if (applied?.hasUndo === true) return writtenIndexes(request).length === 0 ? null : `undo ${request.id} --dry-run`;
+  const invocation = findUndoInvocation(request);
   // No undo is offered for an automatic undo, or for a change that was already undone.
   const state = request.autoUndo?.state;
   if (invocation === undefined || request.undoes !== undefined || state === "requested" || state === "undone")
@@ -147,12 +150,17 @@ function card(request: Request, message: OutboxMessage["message"]): OutboxMessag
 /** Also reports the outcome where the request was made, unless that is the card's own channel. */
 function resultMessages(deps: CardDeps, request: Request): readonly OutboxMessage[] {
   const { askedIn, card: posted } = request;
-  if (askedIn.channelId === posted.channelId) return [];
+  if (askedIn.channelId === posted.channelId) return isPartlyWritten(request) ? [stoppedInThread(deps, request)] : [];
   // The card of its automatic undo is posted there, and has more detail.
   if (request.state === "superseded" && ["requested", "held"].includes(request.autoUndo?.state ?? "")) return [];
   const to = whereAsked(request);
   const message = resultMessage(request, undoCommand(deps, request));
   return [{ key: `result:${request.id}`, living: false, to, message, request: request.id, lane: "answer" }];
+}
+
+/** An edit of the card notifies nobody, and a release that is half written needs its requester. */
+function stoppedInThread(deps: CardDeps, request: Request): OutboxMessage {
+  return inThread(request, `result:${request.id}`, resultMessage(request, undoCommand(deps, request)));
 }
 
 /** Passes on the note of the vote that was just cast. An agent reads it in its plan, so its person gets it directly. */

@@ -30,6 +30,7 @@ export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
           isCleared: isCleared(request),
           isUndone,
           credit: hidden.has(request.id) ? "" : formatCredit(request),
+          ...(!hidden.has(request.id) && { request: request.id }),
         };
       });
     },

@@ -5,6 +5,7 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { scheduleCheck } from "../after-change/schedule.ts";
+import { syncAppliedRelease } from "../applied/record.ts";
 import { syncAutoUndo } from "../auto-undo/record.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
@@ -21,6 +22,7 @@ export async function storeStep(deps: Deps, tx: Tx, step: { before: Request; nex
   if (!(await tx.requests.replace(request, step.before.revision)))
     throw new Error(`request ${request.id} changed within its own transaction`);
   await onTransition(deps, tx, request);
+  await syncAppliedRelease(tx, step.before, request);
   await syncTemporaryChange(deps, tx, request);
   await noteUnsuspend(deps, tx, step.before, request);
   await stopSyncLater(tx, request, step.now);

@@ -9,8 +9,8 @@ const unheldKinds: ReadonlySet<string> = new Set<JobKind>([
   ...(["grant-end", "grant-warn", "stop-sync", "end-command", "close-pull-request", "expire"] as const),
   // These jobs write only to Slack and the store.
   ...(["remind", "look-over", "recount", "digest", "tell", "review", "freeze-over", "window", "report"] as const),
-  // Output and saved rows must not outlive their time.
-  ...(["erase-output", "erase-saved-rows"] as const),
+  // Output, saved rows and manifests must not outlive their time.
+  ...(["erase-output", "erase-saved-rows", "erase-manifest"] as const),
   // A restore is likely to come with an incident.
   ...(["incident", "check-alerts"] as const),
   // It only tells people, in place of Slack.

@@ -7,6 +7,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import { listsByManifest } from "../../core/verbs/more-targets.ts";
+import { documentKey } from "../../core/verbs/params.ts";
 import type { Parsed } from "../../dispatch/api/arguments.ts";
 import { replyAs, reportCredential } from "../../dispatch/api/commands.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
@@ -86,8 +87,7 @@ function buildCommandInput(
 }
 
 export function takesManifest({ action, typed }: Parsed, hasManifest: boolean): boolean {
-  const hasParam = Object.values(action.params).some(({ place }) => place === "document");
-  return hasParam || listsByManifest(action, typed, hasManifest);
+  return documentKey(action.params, typed) !== undefined || listsByManifest(action, typed, hasManifest);
 }
 
 function checkManifest(parsed: Parsed, manifest: string | null): Refusal | null {

@@ -6,12 +6,14 @@ import { claimedHelmRelease } from "../../kubernetes/gitops/claimed-owners.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { applyReleaseChange } from "./apply-release.ts";
 import { withPatchOffer } from "./offer-patch.ts";
+import { requestInstallation } from "./request-installation.ts";
 import { routeUpgradeOrInstall } from "./upgrade-or-install.ts";
 
 export const helmFeature: Feature = {
   name: "helm",
   route: routeUpgradeOrInstall,
   afterDenial: withPatchOffer,
+  jobs: { "follow-up": (commandDeps, { request }) => requestInstallation(commandDeps, request) },
   async applyChange(execution, request, { change, ...step }) {
     if (change.kind !== "release") return null;
     return applyReleaseChange(execution, request, { ...step, change });

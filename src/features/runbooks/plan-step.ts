@@ -77,7 +77,7 @@ export async function planStep(
   const plan = await planWithOptionalFetch(deps, ports, { ...context, invoked, isStep: true });
   if (isRefusal(plan)) return withPolicyCause(deps, invoked, plan);
   if (plan.followUp === null) return checkNoRollback(plan.changes) ?? plan;
-  return refuse("bad-argument", "Its manifest must be applied in two parts.", "Give each part a step of its own.");
+  return refuse("bad-argument", "The chart's definitions must be created first.", "Apply them in a step of their own.");
 }
 
 /** Replaces the targets with their full names, so that nothing is guessed again when the step runs. */

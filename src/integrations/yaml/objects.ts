@@ -77,7 +77,8 @@ function reinterpretedValues({ kind }: JsonObject, { read, path }: Part): readon
 }
 
 function checkComplete(value: JsonObject, part: Part): Refusal | null {
-  const requiredPaths: readonly (readonly string[])[] = [["apiVersion"], ["kind"], ["metadata", "name"]];
+  const isGenerated = !at(value, "metadata", "name") && at(value, "metadata", "generateName") !== undefined;
+  const requiredPaths = [["apiVersion"], ["kind"], ["metadata", isGenerated ? "generateName" : "name"]];
   for (const path of requiredPaths) {
     const found = at(value, ...path);
     const name = path.join(".");
@@ -85,7 +86,7 @@ function checkComplete(value: JsonObject, part: Part): Refusal | null {
       return refuse(
         "incomplete-object",
         `${part.where} lacks ${name}${misspelledKeyHint(value, path)}.`,
-        missingHint(value, name),
+        `Add ${name}; a whole object has apiVersion, kind and metadata.name.`,
       );
   }
   for (const path of [...requiredPaths, ["metadata", "namespace"]]) {
@@ -117,10 +118,4 @@ function checkName(found: Json, path: readonly string[], { read, path: parentPat
   if (hidden === null) return null;
   const message = `${where}: ${name} holds the invisible character ${hidden}.`;
   return refuse("bad-yaml", message, "Type the name by hand.");
-}
-
-function missingHint(value: JsonObject, name: string): string {
-  if (name === "metadata.name" && at(value, "metadata", "generateName") !== undefined)
-    return "generateName makes another object each time; give metadata.name.";
-  return `Add ${name}; a whole object has apiVersion, kind and metadata.name.`;
 }

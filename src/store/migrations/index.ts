@@ -29,6 +29,7 @@ import { savedRows } from "./0025-saved-rows.ts";
 import { webPage } from "./0026-web-page.ts";
 import { incidentKeys } from "./0027-incident-keys.ts";
 import { shells } from "./0028-shells.ts";
+import { appliedReleases } from "./0029-applied-releases.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -59,4 +60,5 @@ export const migrations: readonly Migration[] = [
   webPage,
   incidentKeys,
   shells,
+  appliedReleases,
 ];

@@ -4,7 +4,11 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument } from "../../../core/ports/manifests.ts";
 import { detailOf, isRefusal, type Refusal, withDetail } from "../../../core/refusal.ts";
 import type { ManifestObject } from "../../../core/refusal-details.ts";
-import { locateDocument } from "./apply-object.ts";
+import type { ConflictingDocument } from "./apply-object.ts";
+import { type Entry, isChanged } from "./entry.ts";
+import type { FileObject } from "./file-objects.ts";
+
+const isForbidden = (answer: unknown): boolean => isRefusal(answer) && answer.code === "cluster-forbids";
 
 /**
  * Whoever may request a Secret need not be able to read it. Its values are replaced before they leave the adapter.
@@ -15,33 +19,35 @@ export function withApprovedReads(cluster: Cluster): Cluster {
     ...cluster,
     read: async (object) => {
       const own = await cluster.read(object);
-      return isRefusal(own) && own.code === "cluster-forbids" ? cluster.readToWrite(object) : own;
+      if (!isForbidden(own)) return own;
+
+      const approved = await cluster.readToWrite(object);
+      return isForbidden(approved) ? own : approved;
     },
   };
 }
 
 interface Attempt {
-  readonly document: ManifestDocument;
-  readonly prepared: Refusal | object;
+  readonly document: FileObject;
+  readonly prepared: Entry | ConflictingDocument | Refusal;
 }
 
 interface Manifest {
   readonly attempts: readonly Attempt[];
-  readonly namespace: string | null;
   /** Joins the errors of these documents. */
   readonly combine: (errors: readonly { document: ManifestDocument; refusal: Refusal }[]) => Promise<Refusal>;
 }
 
 /** Only the policy tells which kinds are closed, so dispatch words the refusal: src/dispatch/decide/closed-kinds.ts. */
-export async function withManifestObjects(cluster: Cluster, refusal: Refusal, manifest: Manifest): Promise<Refusal> {
+export async function withManifestObjects(refusal: Refusal, manifest: Manifest): Promise<Refusal> {
   const objects: ManifestObject[] = [];
   const others: { document: ManifestDocument; refusal: Refusal }[] = [];
   for (const { document, prepared } of manifest.attempts) {
-    const object = await locateDocument(cluster, document, manifest.namespace);
-    const isForbidden = !isRefusal(object) && lacksRight(prepared, object.kind.resource);
-    if (isRefusal(prepared) && !isForbidden) others.push({ document, refusal: prepared });
-    const isUnchanged = "unchanged" in prepared && prepared.unchanged === true;
-    if (!isRefusal(object) && !isUnchanged) objects.push({ object, isForbidden });
+    const object = document.place;
+    const isClosed = lacksRight(prepared, object.kind.resource);
+    if (isRefusal(prepared) && !isClosed) others.push({ document, refusal: prepared });
+    const isUnchanged = "changes" in prepared && !isChanged(prepared);
+    if (!isUnchanged) objects.push({ object, isForbidden: isClosed });
   }
 
   const otherErrors = others.length === 0 ? "" : (await manifest.combine(others)).message;

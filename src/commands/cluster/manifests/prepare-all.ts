@@ -4,9 +4,11 @@ import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument, Manifests } from "../../../core/ports/manifests.ts";
 import { detailOf, isRefusal, type Refusal, withDetail, withoutDetail } from "../../../core/refusal.ts";
-import { type ApplyOptions, type ConflictingDocument, type PreparedDocument, prepareDocument } from "./apply-object.ts";
-import { withApprovedReads, withManifestObjects } from "./closed-kinds.ts";
+import type { ConflictingDocument } from "./apply-object.ts";
+import { withManifestObjects } from "./closed-kinds.ts";
 import { conflictRefusal } from "./conflicts.ts";
+import type { Entry } from "./entry.ts";
+import type { FileObject } from "./file-objects.ts";
 
 /** Each document takes a few calls. More at once would only wait in the API server's queue. */
 const concurrency = 8;
@@ -16,7 +18,7 @@ const maxErrorsShown = 10;
 export interface ParsedManifest {
   readonly manifests: Manifests;
   readonly text: string;
-  readonly documents: readonly ManifestDocument[];
+  readonly documents: readonly FileObject[];
 }
 
 interface DocumentError {
@@ -27,11 +29,11 @@ interface DocumentError {
 export async function prepareAll(
   cluster: Cluster,
   manifest: ParsedManifest,
-  options: ApplyOptions,
-): Promise<readonly PreparedDocument[] | Refusal> {
+  prepare: (object: FileObject) => Promise<Entry | ConflictingDocument | Refusal>,
+): Promise<readonly Entry[] | Refusal> {
   const results = await mapConcurrently(manifest.documents, concurrency, async (document) => ({
     document,
-    prepared: await prepareDocument(withApprovedReads(cluster), document, options),
+    prepared: await prepare(document),
   }));
   const errors = results.flatMap(({ document, prepared }) =>
     isRefusal(prepared) ? [{ document, refusal: prepared }] : [],
@@ -39,16 +41,12 @@ export async function prepareAll(
   // Report errors first. Ask about field conflicts only when the rest is valid.
   if (errors.length > 0) {
     const combine = (some: readonly DocumentError[]): Promise<Refusal> => combinedRefusal(cluster, some, manifest);
-    return withManifestObjects(cluster, await combine(errors), {
-      attempts: results,
-      namespace: options.namespace,
-      combine,
-    });
+    return withManifestObjects(await combine(errors), { attempts: results, combine });
   }
   const all = results.map(({ prepared }) => prepared);
   const conflicting = all.filter((entry): entry is ConflictingDocument => "conflicts" in entry);
   if (conflicting.length > 0) return conflictRefusal(cluster, conflicting);
-  return all.filter((entry): entry is PreparedDocument => "after" in entry);
+  return all.filter((entry): entry is Entry => "after" in entry);
 }
 
 /** Joins the errors and hides secret values again, because one document may name a value that another one holds. */

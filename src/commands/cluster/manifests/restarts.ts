@@ -1,7 +1,10 @@
 // Adds the users of a manifest's changed ConfigMaps and Secrets to its draft: their restarts, risks and lines.
 
+import { sameJson } from "../../../core/json/digest.ts";
+import { at } from "../../../core/json/json.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { CompletedDraft, DryRunDraft } from "../../../core/ports/owner.ts";
+import type { Continued } from "../../../core/records/applied-release.ts";
 import type { ConfigGoal, ConfigValues } from "../../../core/records/config-users.ts";
 import { type Draft, objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -11,21 +14,33 @@ import { hashValues } from "../../../features/config-maps/model/values.ts";
 import { formatEffects } from "../config/card.ts";
 import { type ConfigChange, toConfigUser } from "../config/users.ts";
 import { type ConfigUsers, readConfigUsers } from "./config-users.ts";
+import type { Written } from "./goals.ts";
 
 const maxNamed = 4;
 
 /** The `complete` of a verb that applies a manifest. */
 export async function addRestarts(
-  { draft, changes, clusters }: DryRunDraft & { readonly clusters: Clusters },
+  { draft: { continued, ...draft }, changes, clusters }: DryRunDraft & { readonly clusters: Clusters },
   { noRestart }: { readonly noRestart?: boolean },
   context: CommandContext,
 ): Promise<CompletedDraft | Refusal> {
   const objects = objectChanges(changes).map(({ object, before, after }) => ({ ref: object, live: before, after }));
-  const found = await readConfigUsers(clusters, objects, { restart: noRestart ? "none" : "all", context });
+  const restart = noRestart || continued?.noRestart ? "none" : "all";
+  const found = await readConfigUsers(clusters, [...writtenBefore(continued), ...objects], { restart, context });
   return isRefusal(found) ? found : withRestarts(draft, found);
 }
 
-function withRestarts(draft: Draft, found: readonly ConfigUsers[]): CompletedDraft {
+/** A request that stopped halfway has written configuration, and restarted nobody. What it rolled out needs no restart. */
+function writtenBefore(continued: Continued | undefined): readonly Written[] {
+  if (continued === undefined || continued.hasRestarted) return [];
+
+  return continued.writes.map(({ object, before, after }) => {
+    const rolledOut = !sameJson(at(before, "spec", "template"), at(after, "spec", "template"));
+    return { ref: object, live: before, after: rolledOut ? null : after };
+  });
+}
+
+export function withRestarts(draft: Draft, found: readonly ConfigUsers[]): CompletedDraft {
   if (found.length === 0) return { draft, restarts: [] };
 
   const planned = found.map((one) => one.planned);

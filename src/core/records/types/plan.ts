@@ -12,6 +12,7 @@ import type { RiskFact } from "../../policy/risk.ts";
 import type { Choice } from "../../refusal.ts";
 import type { DatabaseScope } from "../../sql/input.ts";
 import type { PlannedAccess } from "../access.ts";
+import type { Continued, PlannedRelease } from "../applied-release.ts";
 import type { PlannedUndo } from "../auto-undo.ts";
 import type { Commit, TriggeredBy } from "../ci.ts";
 import type { ConfigGoal } from "../config-users.ts";
@@ -135,10 +136,10 @@ export type Undo =
   | { readonly kind: "command"; readonly invocation: Invocation; readonly says: string }
   | { readonly kind: "none"; readonly because: string; readonly offers?: readonly OfferedUndo[] };
 
-/** A command of another verb that people can request. No approval of the change covers it, so the bot never runs it. */
-export interface OfferedUndo {
+/** A command that people can request. No approval of the change covers it, so the bot never runs it. */
+interface OfferedUndo {
   readonly invocation: Invocation;
-  /** The index of the only change that it undoes. Absent if it undoes the whole plan. */
+  /** In a stored `apply` without a release: the index of the only change that it undoes. Such an offer is not shown. */
   readonly change?: number;
 }
 
@@ -167,11 +168,12 @@ export interface Draft {
   readonly verifyWithinMs: number;
   /** It applies a manifest: the first goal that fails ends the wait, and each written Service needs endpoints. */
   readonly isManifest?: true;
-  /**
-   * A later stage that could not be dry-run yet. It is requested automatically, as a separate request, once this one is
-   * done.
-   */
+  /** The installation of a Helm chart, which can't be rendered until this plan has created its definitions. */
   readonly followUp: Invocation | null;
+  /** For `apply`: the release that its objects belong to. */
+  readonly applied?: PlannedRelease;
+  /** What the restarts must know of the request that this one continues. A finished plan does not keep it. */
+  readonly continued?: Continued;
   /** A planned start, in ms. A request that is approved earlier waits until then. If it is absent, it starts at once. */
   readonly notBefore?: number;
   /** Temporary access that somebody gains. The beneficiary can never approve it. Absent: none. */

@@ -111,7 +111,7 @@ export interface StepRecord {
   readonly stamps?: readonly string[];
   /** Audit-Id of the API server, to join its record with ours. */
   readonly auditId: string | null;
-  /** The id that an outside system gave to what the step created. */
+  /** The id that an outside system gave to what the step created, or the uid of a new member of a release. */
   readonly createdId?: string;
   /** What a plugin's `apply` left for its `verify`. Never shown. It is stored encrypted, until the request ends. */
   readonly learned?: JsonObject;

@@ -1,26 +1,24 @@
-// Creates a separate request for the next stage of a plan, once the first stage is done.
+// Requests the installation of a chart once its definitions are created. Until then, Helm can't render it.
 
 import { unreadableRequestRefusal } from "../../approvals/lifecycle/unreadable.ts";
 import { newRequestId, type RequestId } from "../../core/ids.ts";
-import { message } from "../../core/messages/message.ts";
+import { message, person } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { awaitsFollowUp, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { lookUpRequester } from "../decide/requester.ts";
-import type { CommandDeps } from "../handling.ts";
-import { preparePlan } from "../plan/prepare.ts";
-import { reasonOutside } from "../privacy/messages.ts";
-import { findPrivateIncident } from "../privacy/request-incident.ts";
-import { cardKey } from "../request/card-key.ts";
-import { createDerivedRequest } from "../request/create-derived.ts";
-import { invokeAgain } from "../resolve/invoke-again.ts";
+import { invokeAgain } from "../../dispatch/api/arguments.ts";
+import { findPrivateIncident, reasonOutside } from "../../dispatch/api/incidents.ts";
+import { lookUpRequester } from "../../dispatch/api/people.ts";
+import { preparePlan } from "../../dispatch/api/plans.ts";
+import { cardKey, createDerivedRequest } from "../../dispatch/api/requests.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 
 /** An API server serves the kinds of a new definition some seconds after it has established it. */
 const kindServedMs = 60_000;
 const retryDelayMs = 2_000;
 
 /** Uses the same requester, channel and reason, and is idempotent. Returns when to retry if the cluster is not ready. */
-export async function requestFollowUp(
+export async function requestInstallation(
   commandDeps: CommandDeps,
   id: RequestId,
 ): Promise<undefined | { readonly againAt: number }> {
@@ -35,7 +33,7 @@ export async function requestFollowUp(
     if (isRefusal(result)) await notifyRefused(tx, first, result);
     const current = await tx.requests.get(id);
     if (current === null) return;
-    // From here on the store keeps nothing of the manifest.
+    // From here on the store keeps nothing of the values.
     const link = typeof result === "string" ? { followUpId: result } : {};
     const next = { ...current, ...link, revision: current.revision + 1, followUpAskedAt: deps.clock.now() };
     if (!(await tx.requests.replace(next, current.revision)))
@@ -46,12 +44,12 @@ export async function requestFollowUp(
 }
 
 async function notifyRefused(tx: Tx, first: Request, refusal: Refusal): Promise<void> {
-  const text = `The second part of ${first.id} could not be requested: ${refusal.message} ${refusal.hint}`;
+  const text = `The installation after ${first.id} could not be requested: ${refusal.message} ${refusal.hint}`;
   await tx.outbox.put({
     key: `follow-up:${first.id}`,
     living: false,
     to: { channelId: first.card.channelId, thread: { key: cardKey(first) } },
-    message: message(text, [{ kind: "text", icon: "warn", text: [text] }]),
+    message: message(text, [{ kind: "text", icon: "warn", text: [person(first.requester.userId), " ", text] }]),
     request: first.id,
     lane: "story",
   });
@@ -63,13 +61,13 @@ async function requestNextStage(commandDeps: CommandDeps, first: Request): Promi
   const { followUp } = first.plan;
   const action = followUp === null ? undefined : deps.verbs.get(followUp.verb);
   if (followUp === null || action === undefined) return null;
-  const person = await lookUpRequester(deps, { requester: first.requester });
-  if (isRefusal(person)) return person;
-  const ports = commandDeps.portsFor(person, action);
+  const requester = await lookUpRequester(deps, { requester: first.requester });
+  if (isRefusal(requester)) return requester;
+  const ports = commandDeps.portsFor(requester, action);
   const invoked = await invokeAgain(ports.clusters, action, followUp);
   if (isRefusal(invoked)) return invoked;
   const commandContext = {
-    person,
+    person: requester,
     requestedAt: deps.clock.now(),
     channelId: first.askedIn.channelId,
     requestId: newRequestId(deps.random),

@@ -1,0 +1,53 @@
+// Says how far the request of an applied release has come, and what it must wait for before it goes on.
+
+import { kindTitle } from "../kube/kube.ts";
+import { formatList } from "../text/format-list.ts";
+import { objectChanges } from "./plan.ts";
+import type { Plan } from "./types/plan.ts";
+import type { Request, StepRecord } from "./types/request.ts";
+
+const maxNamed = 4;
+
+/** `changed` counts too: the cluster stored something, if not what was approved. */
+export const hasLanded = ({ state }: Pick<StepRecord, "state">): boolean =>
+  state === "written" || state === "found-done" || state === "changed";
+
+/** Whether earlier changes must succeed before the change at `index` is sent. The plan's length stands for its end. */
+export function waitsBefore({ changes }: Pick<Plan, "changes">, index: number): boolean {
+  const [previous, next] = [changes[index - 1], changes[index]];
+  if (previous?.kind !== "object") return false;
+  return previous.isAwaited === true || (next?.kind === "object" && next.awaitsAll === true);
+}
+
+/** No call is under way then, so the request can be ended. */
+export function isBetweenWrites({ state, plan, execution }: Request): boolean {
+  if (state !== "executing" || execution === null) return false;
+  return execution.steps.every(hasLanded) && waitsBefore(plan, execution.steps.length);
+}
+
+/** Whether a request of a release has written some of its changes, and not all. */
+export function isPartlyWritten({ plan, execution }: Request): boolean {
+  const written = execution?.steps.filter(hasLanded).length ?? 0;
+  return plan.applied !== undefined && written > 0 && written < plan.changes.length;
+}
+
+/** Adds what was and wasn't written to the reason why a request has stopped. */
+export function withWrittenObjects(request: Request, reason: string): string {
+  if (!isPartlyWritten(request)) return reason;
+
+  const states = new Map(request.execution?.steps.map((step) => [step.index, step.state]));
+  const groups = Map.groupBy(objectChanges(request.plan.changes), (_, index) => toOutcome(states.get(index)));
+  const counts = outcomes.flatMap((outcome) => {
+    const names = (groups.get(outcome) ?? []).map(({ object }) => `${kindTitle(object.kind)} ${object.name}`);
+    return names.length === 0 ? [] : [`${names.length} ${outcome} (${formatList(names, maxNamed)})`];
+  });
+  return `${reason.trim().replace(/[\w)]$/, "$&.")} ${counts.join(", ")}.`;
+}
+
+const outcomes = ["written", "failed", "unknown", "not sent"] as const;
+
+function toOutcome(state: StepRecord["state"] | undefined): (typeof outcomes)[number] {
+  if (state === undefined || state === "not-started") return "not sent";
+  if (hasLanded({ state })) return "written";
+  return state === "refused" ? "failed" : "unknown";
+}

@@ -1,0 +1,104 @@
+// Keeps an applied release in step with its request, in the transaction of each transition. So a crash loses no member.
+
+import { parseRequestId } from "../../core/ids.ts";
+import type { Job, Tx } from "../../core/ports/store.ts";
+import { hasLanded, isPartlyWritten } from "../../core/records/applied-progress.ts";
+import {
+  isOfKind,
+  type Member,
+  memberKey,
+  type PlannedRelease,
+  type SavedWrite,
+} from "../../core/records/applied-release.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges } from "../../core/records/plan.ts";
+import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
+import { hourMs } from "../../core/time/duration.ts";
+import type { Deps } from "../deps.ts";
+
+/** A manifest may hold the values of Secrets, so it is kept only for as long as somebody would try the rest. */
+const manifestKeptMs = 24 * hourMs;
+
+export async function syncAppliedRelease(tx: Tx, before: Request, request: Request): Promise<void> {
+  const { applied } = request.plan;
+  if (applied === undefined || request.execution === null) return;
+  if (before.execution === null) return recordStart(tx, request, applied);
+
+  const step = request.execution.steps.at(-1);
+  const earlier = before.execution.steps.at(-1);
+  const isNew = step !== undefined && (step.index !== earlier?.index || step.state !== earlier.state);
+  if (isNew) await recordStep(tx, request, step);
+
+  if (request.state === "done") await recordSucceededJobs(tx, request, applied);
+  else if (isOver(request) && isPartlyWritten(request)) await keepManifest(tx, request);
+}
+
+async function recordStart(tx: Tx, request: Request, applied: PlannedRelease): Promise<void> {
+  const { clusterUid, name } = applied;
+  const changes = objectChanges(request.plan.changes);
+  const changed = new Set(changes.map(({ object }) => memberKey(object)));
+
+  await tx.appliedReleases.removeMembers(clusterUid, applied.gone);
+  await tx.appliedReleases.putMembers(
+    clusterUid,
+    applied.members.filter(({ key }) => !changed.has(key)),
+  );
+  await tx.appliedReleases.insert({ request: request.id, release: { clusterUid, name }, writes: changes.map(toSaved) });
+}
+
+/** The states of a Secret have keyed tags in place of its values. Only the call has those, and it is not saved. */
+const toSaved = ({ object, operation, before, after }: PreviewedChange): SavedWrite => ({
+  object,
+  operation,
+  before,
+  after,
+});
+
+/** An object joins with the intent to write it. A deleted one stays until the next apply finds it gone. */
+async function recordStep(tx: Tx, { plan }: Request, step: StepRecord): Promise<void> {
+  const change = plan.changes[step.index];
+  if (plan.applied === undefined || change?.kind !== "object" || change.operation === "delete") return;
+  const key = memberKey(change.object);
+  const planned = plan.applied.members.find((member) => member.key === key);
+  if (planned === undefined) return;
+
+  const member = { ...planned, uid: step.createdId ?? planned.uid };
+  // The digest of a Secret that can't be read is the only sign that a lost call has landed.
+  const isDigestTrue = member.kind === "Secret" && step.state !== "refused";
+  await tx.appliedReleases.putMembers(plan.applied.clusterUid, [isDigestTrue ? member : withoutDigest(member)]);
+}
+
+const withoutDigest = ({ digest: _, ...member }: Member): Member => member;
+
+async function recordSucceededJobs(tx: Tx, { plan, execution }: Request, applied: PlannedRelease): Promise<void> {
+  const members = new Map(applied.members.map((member) => [member.key, member]));
+  const jobs = (execution?.steps ?? []).filter(hasLanded).flatMap(({ index, createdId }) => {
+    const change = plan.changes[index];
+    const isJob = change?.kind === "object" && change.operation !== "delete" && isOfKind(change.object, "jobs.batch");
+    const member = isJob ? members.get(memberKey(change.object)) : undefined;
+    return member === undefined ? [] : [{ ...member, uid: createdId ?? member.uid }];
+  });
+  await tx.appliedReleases.putMembers(applied.clusterUid, jobs);
+}
+
+async function keepManifest(tx: Tx, { id, invocation, endedAt }: Request): Promise<void> {
+  const saved = await tx.appliedReleases.saved(id);
+  if (saved === null) return;
+
+  const continued = parseRequestId(invocation.args.continue ?? "");
+  const args = continued === null ? invocation.args : (await tx.appliedReleases.saved(continued))?.args;
+  if (args === undefined) return;
+
+  await tx.appliedReleases.replace({ ...saved, args });
+  const dueAt = (endedAt ?? 0) + manifestKeptMs;
+  await tx.jobs.put({ id: `erase-manifest:${id}`, kind: "erase-manifest", request: id, dueAt });
+}
+
+export async function eraseManifest({ store }: Pick<Deps, "store">, { request }: Job): Promise<undefined> {
+  await store.transact(async (tx) => {
+    const stored = await tx.appliedReleases.saved(request);
+    if (stored === null) return;
+    const { args: _, ...saved } = stored;
+    await tx.appliedReleases.replace(saved);
+  });
+}
