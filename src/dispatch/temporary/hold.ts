@@ -1,26 +1,14 @@
 // Keeps an app suspended after a rollback, whatever would end the suspension, until its source no longer has the bad release.
 
-import type { Clusters } from "../../core/ports/clusters.ts";
 import type { RollbackHold, TemporaryChange } from "../../core/records/temporary-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { minuteMs } from "../../core/time/duration.ts";
 import { isSuspendable } from "../../kubernetes/gitops/app.ts";
-import type { Live } from "../../kubernetes/live/live.ts";
-import { readSourceState } from "../../kubernetes/live/source-state.ts";
 import type { Deps } from "../deps.ts";
-import { isReminderDue, tellPeople } from "./hold-notices.ts";
-import { findStop, findUnfixed, isUnderWay } from "./may-resume.ts";
+import { checkEveryMs, checkHold, type Suspended } from "./check-hold.ts";
+import { tellPeople } from "./hold-notices.ts";
 import { isUnsuspended } from "./record.ts";
 import { findRollbacksUnder, listUnexamined, readRequests } from "./rollbacks.ts";
 import { hasValue, readTemporaryTarget } from "./undo.ts";
-
-const checkEveryMs = minuteMs;
-
-interface Suspended {
-  readonly suspension: TemporaryChange;
-  readonly app: Live;
-  readonly clusters: Clusters;
-}
 
 /** Runs before each attempt to end a temporary change. In the result, `ending` is set only if the change may end. */
 export async function reviewSuspension(deps: Deps, suspension: TemporaryChange): Promise<TemporaryChange | Refusal> {
@@ -71,34 +59,6 @@ async function addRollbacks(
 
   const rollbacks = [...new Set([...(hold?.rollbacks ?? []), ...found])];
   return { toldAt: clock.now(), reminders: 0, ...hold, rollbacks, checkedAt: 0, why: "", unfixed: undefined };
-}
-
-async function checkHold(
-  deps: Deps,
-  { suspension, app, clusters }: Suspended,
-  hold: RollbackHold,
-): Promise<RollbackHold> {
-  const now = deps.clock.now();
-  const rollbacks = await readRequests(deps.store.requests, hold.rollbacks);
-  const source = (await readSourceState(clusters, app)) ?? hold.source;
-  if (rollbacks.some(isUnderWay))
-    return { ...hold, source: hold.source ?? source, checkedAt: now, why: "The rollback is still under way." };
-
-  const hasMoved = hold.source !== undefined && source !== hold.source;
-  const seen = { ...hold, source, ...(hasMoved && { movedAt: now }) };
-  // A render is costly. The same source is rendered again only for a reminder.
-  if (hasMoved || isReminderDue({ ...suspension, hold }, now)) seen.unfixed = undefined;
-  const why = (await findStop(deps, suspension)) ?? seen.unfixed;
-  if (why !== undefined) return { ...seen, checkedAt: now, why };
-
-  const isProven = hold.why === null && !hasMoved;
-  // A proof serves for the attempts of one minute. Before the suspension's own time is over, there are none.
-  if (isProven && now < hold.checkedAt + checkEveryMs) return hold;
-  if (isProven && now < (suspension.endsAt ?? 0)) return { ...hold, checkedAt: now };
-
-  const unfixed = await findUnfixed(deps, clusters, { rollbacks, count: hold.rollbacks.length });
-  const isFinal = unfixed !== null && unfixed.isRetryable !== true;
-  return { ...seen, checkedAt: now, why: unfixed?.message ?? null, unfixed: isFinal ? unfixed.message : undefined };
 }
 
 /** A suspension that somebody requested for a time lasts at least that long. */
