@@ -70,9 +70,13 @@ test("init's commands install the chart, add alerts, and an alert opens an incid
   await admin("delete", "clusterrole", "countersign", "--ignore-not-found");
   await admin("delete", "namespace", "countersign", "--ignore-not-found", "--timeout=60s");
   await initAndFollow(
-    "--runs-on cluster --image registry.example/countersign --policy one-approval --name production --engineers @platform --approvers ben,chloe",
+    "--runs-on cluster --image registry.example/countersign --policy one-approval --name production --engineers @platform --approvers ben,chloe --jobs apply,delete",
   );
+  await initAndFollow("--add kind roles rolebindings --namespaces shop --overwrite");
   await initAndFollow("--add alerts --on-call finn --overwrite");
+  await admin("get", "validatingadmissionpolicybinding/limits.countersign");
+  await admin("-n", "shop", "auth", "can-i", "create", "roles", "--as=system:serviceaccount:countersign:countersign");
+  assert.doesNotMatch(await admin("-n", "countersign", "get", "deployments", "-o", "name"), /reaper/);
 
   const stored = async (namespace: string, object: string) =>
     JSON.parse(await admin("-n", namespace, "get", object, "-o", "json")).data;
