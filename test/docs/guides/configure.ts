@@ -3,7 +3,15 @@ import { parse, parseDocument } from "yaml";
 import { addViewRole } from "../../../src/cli/init/access.ts";
 import { addDatabaseRules } from "../../../src/cli/init/database-rules.ts";
 import { type Draft, YamlFile } from "../../../src/cli/init/draft.ts";
-import { type Job, type JobScope, jobRules, protectionRule, wideGrantsRule } from "../../../src/cli/init/job-rules.ts";
+import {
+  type Job,
+  type JobScope,
+  jobRules,
+  privilegesRule,
+  protectionRule,
+  wideGrantsRule,
+} from "../../../src/cli/init/job-rules.ts";
+import { addKindRules, appKinds } from "../../../src/cli/init/kind-rules.ts";
 import { addBaseRules, addClusterRules, rulesPath } from "../../../src/cli/init/policies.ts";
 import type { Tool } from "../../../src/cli/init/tools.ts";
 import { at, type Json, listAt, mapAt, textAt } from "../../../src/core/json/json.ts";
@@ -53,8 +61,9 @@ function runInit(additions: readonly string[]): Json {
   const jobs: Job[] = ["apply", "delete", "grant"];
   if (additions.includes("exec")) jobs.push("exec");
   const protections = [protectionRule(scope, ["kube-system", "countersign", "countersign-*"]), wideGrantsRule(scope)];
-  for (const rule of [...protections, ...jobs.flatMap((job) => jobRules(job, scope))])
+  for (const rule of [...protections, privilegesRule(scope), ...jobs.flatMap((job) => jobRules(job, scope))])
     draft.config.addNamed(rulesPath, rule);
+  for (const kind of appKinds) addKindRules(draft, scope, kind, null);
   addViewRole(draft, cluster);
   if (additions.includes("database"))
     addDatabaseRules(draft, { name: "orders", environment: "production", logins: ["monitor", "read", "write"] });
