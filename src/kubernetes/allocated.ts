@@ -1,11 +1,16 @@
 // Masks the values that the API server allocates, which differ between dry run and write.
-import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import type { FieldPath } from "../core/records/edit.ts";
+import { applyEdits } from "./edits.ts";
 
-/** Replaces each allocated value with "allocated". A value that one of `given` holds was not allocated, and stays. */
+/**
+ * Replaces a Service's allocated values with "allocated", and leaves out a Pod's token volume. A value that one of
+ * `given` holds was not allocated, and stays.
+ */
 export function withoutAllocated(object: JsonObject | null, given: readonly Json[]): JsonObject | null {
   if (object?.apiVersion !== "v1") return object;
   if (object.kind === "Service") return withoutAddresses(object, given);
-  return object.kind === "Pod" ? withoutTokenName(object, given) : object;
+  return object.kind === "Pod" ? withoutTokenVolume(object, given) : object;
 }
 
 function withoutAddresses(service: JsonObject, given: readonly Json[]): JsonObject {
@@ -27,22 +32,29 @@ function withoutAddresses(service: JsonObject, given: readonly Json[]): JsonObje
   return { ...service, spec: maskMap(service.spec) };
 }
 
-/** Source: k8s.io/kubernetes plugin/pkg/admission/serviceaccount. */
-const tokenVolumeName = /^kube-api-access-[a-z0-9]{5}$/;
+/** The volume that each pod gets, under a random name. Source: k8s.io/kubernetes plugin/pkg/admission/serviceaccount. */
+function isTokenVolume(volume: Json): boolean {
+  const sources = listAt(volume, "projected", "sources");
+  const isUsual = (source: Json): boolean =>
+    at(source, "secret") === undefined && at(source, "serviceAccountToken", "audience") === undefined;
+  return /^kube-api-access-[a-z0-9]{5}$/.test(textAt(volume, "name")) && sources.length > 0 && sources.every(isUsual);
+}
 
-/** Only the name of the volume with the service account's token is random. What it holds and who mounts it stay. */
-function withoutTokenName(pod: JsonObject, given: readonly Json[]): JsonObject {
-  const volumeNames = (object: Json): readonly string[] =>
-    listAt(object, "spec", "volumes").map((volume) => textAt(volume, "name"));
-  const fixed = given.flatMap(volumeNames);
-  const allocated = volumeNames(pod).find((name) => tokenVolumeName.test(name) && !fixed.includes(name));
-  if (allocated === undefined) return pod;
+/** The pod then reads like a workload's template, whose pods get the volume too. */
+function withoutTokenVolume(pod: JsonObject, given: readonly Json[]): JsonObject {
+  const fixed = given.flatMap((object) => listAt(object, "spec", "volumes")).map((volume) => at(volume, "name"));
+  const token = listAt(pod, "spec", "volumes").find(
+    (volume) => isTokenVolume(volume) && !fixed.includes(at(volume, "name")),
+  );
+  if (token === undefined) return pod;
 
-  const mask = (value: Json): Json => {
-    if (Array.isArray(value)) return listAt(value).map(mask);
-    if (!isJsonObject(value)) return value;
-    const masked = Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mask(item)]));
-    return value.name === allocated ? { ...masked, name: "kube-api-access-allocated" } : masked;
-  };
-  return { ...pod, spec: mask(mapAt(pod, "spec")) };
+  const name = textAt(token, "name");
+  const mounts = ["initContainers", "containers"].flatMap((list) =>
+    listAt(pod, "spec", list).map((_, index): FieldPath => ["spec", list, index, "volumeMounts", { name }]),
+  );
+  const paths: readonly FieldPath[] = [["spec", "volumes", { name }], ...mounts];
+  return applyEdits(
+    pod,
+    paths.map((path) => ({ path, after: undefined })),
+  );
 }

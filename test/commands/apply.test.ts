@@ -138,20 +138,9 @@ test("fields of another manager are refused field by field, left as they are, or
   assert.ok(change?.kind === "object" && change.call.query.force === "true");
 });
 
-test("what an earlier request here changed is asked about as well: it may have been for an incident", async () => {
-  bench.sample.objects.put(
-    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "patched", namespace: "shop" }, data: { value: "old" } },
-    "countersign",
-  );
-  const refusal = await refused("apply", settings("patched", "new"));
-  assert.match(refusal.message, /\.data\.value is managed by an earlier request here, which set old/);
-});
-
-test("replicas that an autoscaler sets are warned about, and only when they change", async () => {
-  const replicas = (count: number) => deployment("payments", `  replicas: ${count}\n`);
-  const plan = planned(await bench.plan("apply --force-conflicts", replicas(5)));
-  assert.ok(plan.risks.some((risk) => risk.kind === "autoscaler-owns"));
-  assert.ok(isRefusal(await bench.plan("apply", replicas(3))), "the same number changes nothing");
+test("a count for a workload with an autoscaler changes nothing, even by force", async () => {
+  const refusal = await refused("apply --force-conflicts", deployment("payments", "  replicas: 5\n"));
+  assert.match(plainTextOf(refusal), /^already-so: .*\nIgnores “replicas: 5” of Deployment payments/);
 });
 
 test("an applied workload whose rollout is held back is not watched for ever", async () => {

@@ -52,6 +52,7 @@ before(async () => {
   const objects = [
     own("Deployment", "plain"),
     own("Rollout", "canary"),
+    own("Rollout", "unscaled"),
     workload("Deployment", "holder", {
       replicas: 0,
       selector: { matchLabels: { app: "moved" } },
@@ -113,9 +114,10 @@ test("apply and Helm follow a Rollout to its new template or size, and not where
     awaited(await planned("apply --force-conflicts", object)).map((one) => one.after);
   assert.deepEqual(await apply(own("Rollout", "canary", "v2")), ["release"]);
   assert.deepEqual(await apply(own("Rollout", "fresh")), ["release"]);
-  assert.deepEqual(await apply(workload("Rollout", "canary", { replicas: 3, template: templateOf("canary", "v1") })), [
-    "scale",
-  ]);
+  assert.deepEqual(
+    await apply(workload("Rollout", "unscaled", { replicas: 3, template: templateOf("unscaled", "v1") })),
+    ["scale"],
+  );
   assert.deepEqual(
     await apply(workload("Rollout", "canary", { minReadySeconds: 3, template: templateOf("canary", "v1") })),
     [],

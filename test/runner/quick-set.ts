@@ -97,6 +97,7 @@ export const slowFiles: readonly string[] = [
   "test/commands/apply-base64.test.ts",
   "test/commands/apply-undo.test.ts",
   "test/commands/apply.test.ts",
+  "test/commands/apply/fields.test.ts",
   "test/commands/apply/matches-kubectl.test.ts",
   "test/commands/backups.test.ts",
   "test/commands/bypass/whole-bot.test.ts",

@@ -74,7 +74,7 @@ export const riskKinds = {
   "tool-owns-file":
     "A commit changes a file that another tool writes, such as Kargo; its next run may undo the change.",
   "pdb-blocks": "A PodDisruptionBudget allows no disruption, now or after the change.",
-  "takes-fields": "Fields are taken over from other field managers.",
+  "takes-fields": "Fields of other field managers are taken over or removed.",
   "incomplete-dry-run": "A part could not be dry-run.",
   "stops-execution": "All execution by the bot stops.",
   "resumes-execution": "Execution by the bot resumes.",

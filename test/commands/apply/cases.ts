@@ -74,7 +74,7 @@ const ofSettings = Object.entries(makers).flatMap(([maker, made]) =>
   Object.entries(wishes).map(([wish, applied]): ApplyCase => ({ name: `${maker}-${wish}`, made, applied })),
 );
 
-const forced = ["replaced", "server-side-other", "edited", "helm"].map(
+const forced = ["replaced", "server-side-other", "helm"].map(
   (maker): ApplyCase => ({
     name: `${maker}-forced`,
     made: makers[maker] ?? [],

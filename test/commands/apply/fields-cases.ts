@@ -57,7 +57,8 @@ export function testFields({ bot, namespace, read, create, patch }: Stage): void
     await apply(file);
     await patch(file, "kubectl-edit", appPatch({ env: variables({ TRACE: "1" }) }));
 
-    const keeps = /Deployment by-hand keeps containers\[app\]\.env\[TRACE\], set by kubectl-edit and not in the manifest/;
+    const keeps =
+      /Deployment by-hand keeps containers\[app\]\.env\[TRACE\], set by kubectl-edit and not in the manifest/;
     assert.match(remarksOf(await bot.plan("apply", file)), keeps);
     assert.match(await bot.diff(file), keeps);
     assert.match(await apply(workload("by-hand", { app: { image: "app:2" } }), "--force-conflicts"), keeps);
@@ -95,7 +96,10 @@ export function testFields({ bot, namespace, read, create, patch }: Stage): void
 
     assert.match(await apply(file), /keeps containers\[mesh\], set by mesh-installer/);
     const containers = listAt(podOf(await read(file)), "containers");
-    assert.deepEqual(containers.map((item) => [at(item, "image"), at(item, "env")].join()).sort(), ["app:1,", "mesh:2,"]);
+    assert.deepEqual(containers.map((item) => [at(item, "image"), at(item, "env")].join()).sort(), [
+      "app:1,",
+      "mesh:2,",
+    ]);
   });
 
   test("a manifest with only a part of the object leaves the rest", async () => {
@@ -203,7 +207,8 @@ export function testFields({ bot, namespace, read, create, patch }: Stage): void
     const tolerations = [{ key: "pool", operator: "Exists" }];
     const pod = (image: string) =>
       object("Pod", "tool", { spec: { ...podOf(workload("tool", { app: { image } })), tolerations } });
-    const digest = succeeded(await bot.plan("apply", pod("tool:1"))).digest;
+    const { digest, risks } = succeeded(await bot.plan("apply", pod("tool:1")));
+    assert.deepEqual(risks, []);
     assert.equal(succeeded(await bot.run("apply", pod("tool:1"))).digest, digest);
     assert.match(textAt(await read(pod("")), "spec", "volumes", 0, "name"), /^kube-api-access-\w{5}$/);
 

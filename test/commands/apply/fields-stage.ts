@@ -1,7 +1,7 @@
 // What the tests of an apply's fields share: a bot, another client of the same cluster, and manifests.
 import assert from "node:assert/strict";
-import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../src/core/json/json.ts";
 import { strategicMerge } from "../../../src/changes/drafts/change.ts";
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../src/core/json/json.ts";
 import { type Call, pathOf } from "../../../src/core/kube/kube.ts";
 import type { Plan } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -25,7 +25,12 @@ export function openClient({ cluster }: Bot): Client {
     const kind = await cluster.kindOfManifest(textAt(manifest, "apiVersion"), textAt(manifest, "kind"));
     assert.ok(!isRefusal(kind));
     const metadata = mapAt(manifest, "metadata");
-    return { cluster: cluster.info.name, kind, namespace: textAt(metadata, "namespace"), name: textAt(metadata, "name") };
+    return {
+      cluster: cluster.info.name,
+      kind,
+      namespace: textAt(metadata, "namespace"),
+      name: textAt(metadata, "name"),
+    };
   }
 
   async function send(call: Omit<Call, "guard" | "query">, fieldManager: string): Promise<void> {

@@ -11,7 +11,7 @@ import { startTestCluster } from "../../cluster/start.ts";
 import { createNamespace, output } from "../../cluster/test-cluster.ts";
 import { until } from "../../cluster/until.ts";
 import { kubectlIn } from "../../scenarios/everyday/objects.ts";
-import { fewRuns } from "../../support/property-runs.ts";
+import { runs } from "../../support/property-runs.ts";
 import { openBot, remarksOf } from "./bot.ts";
 import { type DeploymentParts, deployment, openClient } from "./fields-stage.ts";
 import { histories, type Step } from "./history-steps.ts";
@@ -68,7 +68,11 @@ async function applyAndCheck(name: string, parts: DeploymentParts, flags: string
   const [wanted, live] = [await specOf(file), await settled(name)];
   const differing = fieldDifferences(withLists(wanted), withLists(mapAt(live, "spec"))).map(({ path }) => path);
   const isNamed = (path: string) => kept.some((line) => line.includes(path.replace("template.spec.", "")));
-  assert.deepEqual(differing.filter((path) => !isNamed(path)), [], remarks);
+  assert.deepEqual(
+    differing.filter((path) => !isNamed(path)),
+    [],
+    remarks,
+  );
   // Only edits by hand may stay, and the replicas.
   for (const line of kept) assert.match(line, /set by kubectl-set|“replicas: /);
   if (kept.length > 0) assert.notDeepEqual(differing, [], remarks);
@@ -113,5 +117,5 @@ test("Guarantee (kubernetes): After an apply, an object equals its file but for 
     }
     await kubectl.run(`delete --wait=false deployment/${name}`);
   });
-  await fc.assert(property, { numRuns: fewRuns(120), endOnFailure: true });
+  await fc.assert(property, { numRuns: runs(40), endOnFailure: true });
 });

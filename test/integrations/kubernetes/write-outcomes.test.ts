@@ -125,7 +125,7 @@ test("a write that took over no fields does not claim the version before it", as
 
 test("the version of a takeover is reported only with an apply that is known to be written", async () => {
   const apply: Call = { ...patch, contentType: "application/apply-patch+yaml", query: { fieldManager: "kubectl" } };
-  const managedFields = [{ manager: "countersign", operation: "Apply" }];
+  const managedFields = [{ manager: "countersign", operation: "Apply", fieldsV1: { "f:spec": {} } }];
   const fresh = { kind: "Pod", metadata: { ...pod("1").metadata, managedFields } };
   const applyWith = (last: Answer) => writeWith(apiAnswering([answer(200, pod("2")), last]), apply, { fresh });
 
