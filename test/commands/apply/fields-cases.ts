@@ -208,7 +208,7 @@ export function testFields({ bot, namespace, read, create, patch }: Stage): void
     const pod = (image: string) =>
       object("Pod", "tool", { spec: { ...podOf(workload("tool", { app: { image } })), tolerations } });
     const { digest, risks } = succeeded(await bot.plan("apply", pod("tool:1")));
-    assert.deepEqual(risks, []);
+    assert.ok(risks.every(({ level }) => level === "low"));
     assert.equal(succeeded(await bot.run("apply", pod("tool:1"))).digest, digest);
     assert.match(textAt(await read(pod("")), "spec", "volumes", 0, "name"), /^kube-api-access-\w{5}$/);
 

@@ -21,7 +21,7 @@ export interface FieldRemarks {
 }
 
 /** The diff shows all that changes, and a note names all that stays. */
-const maxNames = 8;
+const maxNames = 3;
 
 /** Also for an unchanged object, which may keep fields that its manifest lacks. */
 export function fieldRemarks(prepared: PreparedDocument): FieldRemarks {
