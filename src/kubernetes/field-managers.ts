@@ -92,10 +92,13 @@ function foreignRole(name: string, object: JsonObject): ManagerRole {
   return reconciles || isControllerManager(name) || isOperatorManager(name) ? "controller" : "other";
 }
 
-/** Whether a conflict ends with the takeover. `owner` is the server's text, such as `"kubectl" using apps/v1`. */
+/** Under another name, a conflict means that the value is not that of the manager's last manifest. */
+const ownNames: ReadonlySet<string> = new Set([fieldManager, "kubectl", "kubectl-create", "kubectl-client-side-apply"]);
+
+/** Whether nobody need be asked about a conflict. `owner` is the server's text, such as `"kubectl" using apps/v1`. */
 export function isOwnConflict(live: JsonObject, owner: string): boolean {
   return listManagers(live)
-    .filter(isOwn)
+    .filter((manager) => isOwn(manager) && ownNames.has(manager.name))
     .some(({ entry, name }) => {
       const subresource = textAt(entry, "subresource");
       const writer = subresource === "" ? `"${name}"` : `"${name}" with subresource "${subresource}"`;
