@@ -243,6 +243,18 @@ test("an edit without a change requests nothing, and one that fails keeps the pe
   assert.ok(existsSync(patch), err);
 });
 
+test("a Job that fails ends kubectl apply with a failure, and one that succeeds does not", async () => {
+  const folder = writeFiles(testEnv, {
+    "good.json": JSON.stringify(job("good")),
+    "late.json": JSON.stringify(job("late", goodImage, { activeDeadlineSeconds: 0 })),
+  });
+  assert.match(await succeeds(`kubectl apply -f ${folder}/good.json`), /Job good succeeded/);
+
+  const { code, all } = await runApproved(testEnv, `kubectl apply -f ${folder}/late.json`);
+  assert.notEqual(code, 0);
+  assert.match(all, /Job late failed: Job was active longer than specified deadline.*logs production:shop\/job\/late/s);
+});
+
 test("Guarantee (secrets): A Secret's new value from a terminal never passes through Slack", async () => {
   const [literal, inFile, edited, manifest] = ["barley-soup-78", "olive-loaf-79\r\n", "rye-crust-80", "plum-jam-81"];
   const folder = writeFiles(testEnv, { token: inFile });
@@ -305,16 +317,4 @@ test("Guarantee (secrets): A Secret's new value from a terminal never passes thr
   assert.ok(seen.includes("shop/secret/made"));
   for (const value of [literal, inFile.trim(), edited, manifest].flatMap((text) => [text, base64(text).slice(0, 12)]))
     assert.ok(!seen.includes(value), seen.slice(seen.indexOf(value) - 300, seen.indexOf(value) + 50));
-});
-
-test("a Job that fails ends kubectl apply with a failure, and one that succeeds does not", async () => {
-  const folder = writeFiles(testEnv, {
-    "good.json": JSON.stringify(job("good")),
-    "late.json": JSON.stringify(job("late", goodImage, { activeDeadlineSeconds: 0 })),
-  });
-  assert.match(await succeeds(`kubectl apply -f ${folder}/good.json`), /Job good succeeded/);
-
-  const { code, all } = await runApproved(testEnv, `kubectl apply -f ${folder}/late.json`);
-  assert.notEqual(code, 0);
-  assert.match(all, /Job late failed: Job was active longer than specified deadline.*logs production:shop\/job\/late/s);
 });

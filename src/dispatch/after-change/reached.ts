@@ -47,7 +47,7 @@ export async function findReached(clusters: Clusters, plan: Plan): Promise<reado
   });
   return mergeReached([
     ...changes.flatMap(findWritten),
-    ...allGoals(plan.goals).flatMap(findInGoal),
+    ...allGoals(plan.goals).flatMap((goal) => findInGoal(goal).map((found) => withSource(found, goal, plan))),
     ...(await Promise.all(indirect)).flat(),
   ]);
 }
@@ -85,6 +85,10 @@ function findInGoal(goal: Goal): readonly ReachedWorkload[] {
   // The pods of a changed Deployment may be those of a Rollout.
   return goal.kind === "status" && goal.expected.after === "template" ? [rolledOut(goal.object)] : [];
 }
+
+/** Of a manifest's objects, the first one with users stands for the restarts. */
+const withSource = (found: ReachedWorkload, goal: Goal, { isManifest }: Plan): ReachedWorkload =>
+  isManifest === true && goal.kind === "config" ? { ...found, through: fullName(goal.object) } : found;
 
 function findInUser({ object, effect }: ConfigUser): readonly ReachedWorkload[] {
   if (effect === "files") return [touched(object)];
