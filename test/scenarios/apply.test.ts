@@ -1,11 +1,10 @@
-// Tests `apply` through the whole bot: from form to objects, in stages, with a per-object report if it stops.
+// Tests `apply` through the whole bot: from form to objects, with a per-object report if it stops.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Json, textAt } from "../../src/core/json/json.ts";
 import {
   approve,
   cardOf,
-  idOf,
   messageText,
   oneApproval,
   requestIn,
@@ -32,7 +31,6 @@ spec:
   versions:
     - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
 `;
-const lab = "apiVersion: v1\nkind: Namespace\nmetadata: {name: lab}\n";
 
 /** Fills the form in and submits it; what the form says afterwards, or "" when it closed. */
 async function submit(text: string, manifest: string): Promise<string> {
@@ -91,26 +89,7 @@ test("a form becomes a plan with a diff of every object, and what was approved i
   assert.match(await submit("apply", settings("one", "first")), /The object is already like this/);
 });
 
-test("a namespace's and a definition's contents follow as a request of their own, countersigned anew", async () => {
-  const flag = "apiVersion: apps.acme.example/v1\nkind: Flag\nmetadata: {name: dark}\nlit: true\n";
-  const said = await submit("apply", [lab, settings("inside", "x", "lab")].join("---\n"));
-  const first = await cardOf(testEnv, requestIn(said));
-  assert.match(await sendCommand(testEnv, ana, `request ${idOf(first)}`), /1 more need what this creates/);
-  await approve(testEnv, ben, first);
-  await waitForCardText(testEnv, first, /is done and verified/);
-  const next = await testEnv.card(
-    (message) => message.text.includes("ConfigMap inside") && message.text.includes("waits"),
-  );
-  assert.notEqual(idOf(next), idOf(first));
-  assert.equal(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "lab", name: "inside" }), undefined);
-  await approve(testEnv, ben, next);
-  await waitForCardText(testEnv, next, /is done and verified/);
-  assert.notEqual(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "lab", name: "inside" }), undefined);
-  const staged = await submit("apply --dry-run", [definition, flag].join("---\n"));
-  assert.match(staged, /CustomResourceDefinition flags\.apps\.acme\.example[\s\S]*1 more need what this creates/);
-});
-
-test("a definition's objects follow once the cluster serves the kind, which takes it a moment", async () => {
+test("a definition and its objects are one request, which waits until the cluster serves the kind", async () => {
   const flag = "apiVersion: apps.acme.example/v1\nkind: Flag\nmetadata: {name: dark, namespace: shop}\nlit: true\n";
   const namespaced = definition.replace("scope: Cluster", "scope: Namespaced");
   const { cluster } = testEnv;
@@ -128,9 +107,7 @@ test("a definition's objects follow once the cluster serves the kind, which take
   cluster.failNext({ method: "GET", path: "/apis" }, { status: 200, body: await before.text(), times: 3 });
   await approve(testEnv, ben, first);
   await waitForCardText(testEnv, first, /is done and verified/);
-  const next = await testEnv.card((message) => message.text.includes("Flag dark") && message.text.includes("waits"));
-  await approve(testEnv, ben, next);
-  await waitForCardText(testEnv, next, /is done and verified/);
+  assert.equal(cluster.objects.get({ kind: "Flag", namespace: "shop", name: "dark" }).lit, true);
   cluster.clearFaults();
 });
 

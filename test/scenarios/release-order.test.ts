@@ -1,14 +1,16 @@
 // Tests the order of an applied release, its Jobs and hooks, and a release that stops halfway.
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { test } from "node:test";
 import { at } from "../../src/core/json/json.ts";
 import { goodImage, job, secret } from "../support/applied.ts";
 import { annotated, crashingImage, missingImage, nextImage, startReleaseEnv, workload } from "../support/applied-releases.ts";
-import { approve, idOf, messageText, requestChange, sendCommand } from "../support/chat.ts";
+import { idOf, messageText, requestChange, sendCommand } from "../support/chat.ts";
 import { configMap } from "../support/config-maps.ts";
 import { advanceTime, faultOnce, isWriteTo } from "../support/scenario-steps.ts";
 import { ana, ben } from "../support/test-env.ts";
 import { cardSaying } from "../support/undo-if-worse.ts";
+import { storeIn } from "../support/work-in-flight.ts";
 
 const env = await startReleaseEnv(`    - name: nothing-in-vault
       when: { verbs: apply, namespaces: vault, kinds: configmap }
@@ -132,7 +134,8 @@ test("a refused write stops the release, tells the requester, and offers the res
 
   // Ana wrote the manifest, whoever asks for its rest.
   const byBen = await requestChange(testEnv, ben, `apply --continue ${failed.id}`);
-  await assert.rejects(approve(testEnv, ana, byBen), /can't approve|did not open|no form/i);
+  const { authors } = await storeIn(join(testEnv.directory, "data")).requests.get(idOf(byBen));
+  assert.deepEqual(authors.map(({ userId }) => userId), [ana]);
   await sendCommand(testEnv, ben, `cancel ${idOf(byBen)}`);
 
   const rest = await run(`apply --continue ${failed.id}`);

@@ -77,7 +77,9 @@ export async function startLinkedTestEnv(
 
 /** In place of what the demo grants its bot: both are called countersign. */
 export async function grantPrinted(cluster: SampleCluster, config: string, flags: readonly string[]): Promise<void> {
-  for (const object of await printedRights(["--config", config, "--bot-user", "countersign", ...flags]))
+  const objects = await printedRights(["--config", config, "--bot-user", "countersign", ...flags]);
+  // The sample cluster has no admission policies.
+  for (const object of objects.filter(({ kind }) => !String(kind).startsWith("ValidatingAdmissionPolicy")))
     cluster.objects.put(object);
 }
 

@@ -2,6 +2,7 @@
 
 import { kindTitle } from "../kube/kube.ts";
 import { formatList } from "../text/format-list.ts";
+import type { PreviewedChange } from "./object-change.ts";
 import { objectChanges } from "./plan.ts";
 import type { Plan } from "./types/plan.ts";
 import type { Request, StepRecord } from "./types/request.ts";
@@ -38,11 +39,14 @@ export function withWrittenObjects(request: Request, reason: string): string {
   const states = new Map(request.execution?.steps.map((step) => [step.index, step.state]));
   const groups = Map.groupBy(objectChanges(request.plan.changes), (_, index) => toOutcome(states.get(index)));
   const counts = outcomes.flatMap((outcome) => {
-    const names = (groups.get(outcome) ?? []).map(({ object }) => `${kindTitle(object.kind)} ${object.name}`);
+    const names = (groups.get(outcome) ?? []).map(formatWrite);
     return names.length === 0 ? [] : [`${names.length} ${outcome} (${formatList(names, maxNamed)})`];
   });
   return `${reason.trim().replace(/[\w)]$/, "$&.")} ${counts.join(", ")}.`;
 }
+
+const formatWrite = ({ object, operation }: PreviewedChange): string =>
+  `${operation === "delete" ? "the deletion of " : ""}${kindTitle(object.kind)} ${object.name}`;
 
 const outcomes = ["written", "failed", "unknown", "not sent"] as const;
 

@@ -8,12 +8,13 @@ const maxFaults = 10;
 const maxSentence = 200;
 const maxValue = 60;
 
-/** Reads validation errors (422) and the schema errors of an apply (500). Other answers give an empty list. */
+/** Reads validation errors (422), and the schema errors of an apply (500) or a creation (400). Other answers give an empty list. */
 export function fieldFaults({ body }: Pick<Answer, "body">): readonly FieldFault[] {
   const causes = listAt(body, "details", "causes")
     .filter((cause) => textAt(cause, "reason") !== "FieldManagerConflict" && textAt(cause, "field") !== "")
     .map((cause) => toFieldFault(textAt(cause, "field"), textAt(cause, "message")));
-  const found = causes.length > 0 ? causes : schemaFaults(textAt(body, "message"));
+  const message = textAt(body, "message");
+  const found = causes.length > 0 ? causes : [...schemaFaults(message), ...decodingFaults(message)];
   // The server also validates an immutable field against its other rules. Those errors don't help, so they are dropped.
   const immutable = found.filter(({ kind }) => kind === "immutable");
   const relevant = found.filter((fault) =>
@@ -55,9 +56,22 @@ function schemaFaults(message: string): readonly FieldFault[] {
   });
 }
 
+/** Parses `… cannot be handled as a ConfigMap: …`. The path of a wrong type has no indexes. */
+function decodingFaults(message: string): readonly FieldFault[] {
+  const listed = /^\w+ in version "\w+" cannot be handled as a \w+: (.*)$/s.exec(message)?.[1] ?? "";
+  const unknown = [...listed.matchAll(/unknown field "([^"]+)"/g)].map(([, field = ""]) => ({
+    field: `.${visible(field)}`,
+    says: notAField,
+  }));
+  const [, got, field, wanted] = /cannot unmarshal (\w+) into Go struct field \w*(\S+) of type (\S+)/.exec(listed) ?? [];
+  return field === undefined ? unknown : [{ field, says: `must be of type ${wanted}, not ${got}` }];
+}
+
+const notAField = "is not a field of this kind";
+
 /** Never shows the value: it may be a password that lacks its quotes. */
 function formatSchemaError(message: string): string {
-  if (message === "field not declared in schema") return "is not a field of this kind";
+  if (message === "field not declared in schema") return notAField;
   const [, expected = "", got = ""] = /^expected (.*), got (.*)$/.exec(message) ?? [];
   if (expected === "") return visible(message).slice(0, maxSentence);
   // This is Go's notation for a value that is not a string.

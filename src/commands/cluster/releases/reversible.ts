@@ -1,6 +1,5 @@
 // Says which writes of a release an undo can take back, from the writes alone.
 
-import { distinctBy } from "../../../core/lists.ts";
 import { isOfKind, memberKey, type SavedWrite } from "../../../core/records/applied-release.ts";
 import type { Undo } from "../../../core/records/plan.ts";
 import { judgeReversal } from "../../../kubernetes/reversal.ts";
@@ -10,14 +9,14 @@ import { formatObjects } from "./wording.ts";
 
 /** Joins the writes of each object into one: a Job that was deleted and created again is an update. */
 export function joinWrites(writes: readonly SavedWrite[]): readonly SavedWrite[] {
-  const lasts = new Map(writes.map((write) => [memberKey(write.object), write]));
-
-  return distinctBy(writes, ({ object }) => memberKey(object)).map((first) => {
-    const last = lasts.get(memberKey(first.object)) ?? first;
-    if (last === first) return first;
-    const operation = first.operation === "create" ? "create" : "update";
-    return { object: last.object, operation, before: first.before, after: last.after };
-  });
+  const joined = new Map<string, SavedWrite>();
+  for (const write of writes) {
+    const key = memberKey(write.object);
+    const first = joined.get(key);
+    const operation = first?.operation === "create" ? "create" : "update";
+    joined.set(key, first === undefined ? write : { ...write, operation, before: first.before });
+  }
+  return [...joined.values()];
 }
 
 /** Returns a clause that says why the write stays, or null. */
