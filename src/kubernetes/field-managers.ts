@@ -23,7 +23,7 @@ export const applyManager = "kubectl";
 
 export const lastAppliedPath: OwnedPath = toPath("metadata", "annotations", lastAppliedAnnotation);
 
-export type ManagerRole =
+type ManagerRole =
   /** An earlier apply, by the bot or by kubectl. */
   | "applier"
   /** Another request of the bot, `kubectl create` or `kubectl rollout undo`. The next manifest supersedes them. */

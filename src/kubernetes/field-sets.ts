@@ -45,7 +45,7 @@ export const itemKeys = (element: string): JsonObject =>
 /** A manifest may leave out a port's protocol, which is one of its keys. */
 export const keyOf = (item: Json, key: string): Json => at(item, key) ?? (key === "protocol" ? "TCP" : null);
 
-export function matchesElement(element: string): (item: Json) => boolean {
+function matchesElement(element: string): (item: Json) => boolean {
   if (element.startsWith("v:")) return (item) => sameJson(item, tryJson(element.slice(2)));
 
   const keys = Object.entries(itemKeys(element));
