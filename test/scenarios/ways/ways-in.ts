@@ -50,7 +50,7 @@ export function waysIn(difference: Difference): readonly WayIn[] {
   return [
     { name: "its own verb", command: own, isOwnVerb: true },
     { name: "patch", command: asPatch(difference, "cluster") },
-    { name: "apply", command: "apply --force-conflicts", manifest },
+    { name: "apply", command: "apply --force-conflicts --no-restart", manifest },
     { name: "helm upgrade", command: upgrade },
     { name: "Helm", command: `${asOwnVerb(difference, "helm")} --via helm`, title: /by helm upgrade/ },
     { name: "Git", command: asOwnVerb(difference, "git"), isOwnVerb: true, title: /by pull request/ },
