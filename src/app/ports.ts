@@ -70,7 +70,6 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     requests: requestsPort(deps, watchers),
     outputs: { show: (id, context) => showOutput(deps, id, context) } satisfies Outputs,
     pastChanges: pastChangesPort(deps),
-    appliedReleases: appliedReleasesPort(deps),
     freezes: freezesPort(deps),
     breakGlass: breakGlassPort(deps),
   };
@@ -82,6 +81,7 @@ export function actionPorts(commandDeps: CommandDeps): PortsFor {
     const clusters = limitedClusters(deps, deps.clusters.as(caller), person);
     const ports: Partial<Ports> = {
       ...shared,
+      appliedReleases: appliedReleasesPort(deps, person),
       nameCheck: () => objectCheck(clusters, nameCheck(deps, person)),
       withAffected: (plan, cached) => affectedPort(clusters, nameCheck(deps, person), person.runsAs?.run)(plan, cached),
       checkOwnRoles: (plan) => checkOwnRoles(deps, plan, caller),

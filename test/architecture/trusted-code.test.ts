@@ -49,7 +49,6 @@ test("only these files replace a stored request", () => {
   assert.deepEqual(callersOf(/\brequests\.replace\(/), [
     "src/dispatch/after-change/record.ts",
     "src/dispatch/auto-undo/record.ts",
-    "src/dispatch/execute/follow-up.ts",
     "src/dispatch/execute/verify-job.ts",
     "src/dispatch/lookups/for-card.ts",
     "src/dispatch/request/direct-cards.ts",
@@ -59,6 +58,7 @@ test("only these files replace a stored request", () => {
     "src/features/approval-service/issue.ts",
     "src/features/config-maps/record.ts",
     "src/features/git/run/record.ts",
+    "src/features/helm/request-installation.ts",
     "src/features/timed-edits/record.ts",
   ]);
 });

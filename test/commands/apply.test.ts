@@ -90,7 +90,7 @@ test("new objects are created, those that are already so are left alone, and the
   const text = [settings("same", "one"), settings("fresh", "two"), deployment("fresh", whole("x:1"))].join("---\n");
   const plan = planned(await bench.plan("apply", text));
   assert.deepEqual(operations(plan), ["create ConfigMap fresh", "create Deployment fresh"]);
-  assert.equal(plan.title, "Apply ConfigMap fresh, Deployment fresh in shop on production");
+  assert.equal(plan.title, "Apply Deployment fresh, ConfigMap fresh in shop on production");
   assert.deepEqual(plan.notes, ["Unchanged: 1 of 3 objects."]);
   assert.deepEqual(
     plan.goals.map((goal) => goal.kind),
@@ -99,14 +99,17 @@ test("new objects are created, those that are already so are left alone, and the
   assert.equal((await refused("apply", settings("same", "one"))).code, "already-so");
 });
 
-test("a definition and its objects, a namespace and its contents, are staged: the rest follows as a request of its own", async () => {
+test("a definition and its objects, a namespace and its contents, are one plan, whose later dry runs wait", async () => {
   const lab = "apiVersion: v1\nkind: Namespace\nmetadata: {name: lab}\n";
   const inLab = settings("inside", "x").replace("namespace: shop", "namespace: lab");
   const plan = planned(await bench.plan("apply", [vault, definition, inLab, lab].join("---\n")));
-  assert.deepEqual(operations(plan), ["create CustomResourceDefinition vaults.acme.example", "create Namespace lab"]);
-  assert.match(plan.notes.join(" "), /2 more need what this creates.*its own approvals/);
-  assert.equal(plan.followUp?.verb, "apply");
-  assert.equal(plan.followUp?.args.cluster, "production");
+  const first = ["create CustomResourceDefinition vaults.acme.example", "create Namespace lab"];
+  assert.deepEqual(operations(plan), [...first, "create ConfigMap inside", "create Vault main"]);
+  assert.deepEqual(
+    plan.changes.map(({ dryRunAfter }) => dryRunAfter),
+    [undefined, undefined, 1, 0],
+  );
+  assert.ok(plan.risks.some(({ kind }) => kind === "incomplete-dry-run"));
 });
 
 test("fields of another manager are refused field by field, left as they are, or taken as a risk fact", async () => {

@@ -2,15 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Json, textAt } from "../../src/core/json/json.ts";
-import {
-  approve,
-  cardOf,
-  messageText,
-  oneApproval,
-  requestIn,
-  sendCommand,
-  waitForCardText,
-} from "../support/chat.ts";
+import { approve, cardOf, messageText, oneApproval, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";

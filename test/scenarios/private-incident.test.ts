@@ -294,3 +294,21 @@ test("the audit log keeps the content", async () => {
   ] as const)
     assert.ok(codes.includes(code), code);
 });
+
+test("Guarantee (incidents): The undo of a private incident's apply is planned only in its channel", async () => {
+  const { room } = await declareIncident(testEnv, "a key has leaked --private");
+  const manifest = "{ apiVersion: v1, kind: ConfigMap, metadata: { name: osprey, namespace: shop } }";
+  await type(room, "apply because of the leak");
+  await slack.waitForModal(ana);
+  await slack.as(ana).submit({ manifest });
+  const id = requestIn((await waitForPost(testEnv, room, /r-\w+ waits for/)).text);
+  while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
+  const card = await direct(ben, id);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done/);
+
+  for (const command of [`undo ${id}`, `apply --undo ${id}`, `apply --continue ${id}`])
+    assert.doesNotMatch(await sendCommand(testEnv, dev, `${command} --dry-run`), /osprey|Undo of/);
+  await carriedOut(room, `undo ${id}`);
+  await assertUnseen(/osprey/);
+});

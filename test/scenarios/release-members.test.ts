@@ -16,7 +16,10 @@ test("what left the file is named and stays, and a button requests its deletion"
   await release([workload("api"), workload("worker"), claim("api-data")]);
 
   const unchanged = await send([workload("api")]);
-  assert.match(unchanged, /Nothing to change.*In release shop-api and not in this file: Deployment worker\. Nothing is deleted/s);
+  assert.match(
+    unchanged,
+    /Nothing to change.*In release shop-api and not in this file: Deployment worker\. Nothing is deleted/s,
+  );
   assert.match(unchanged, /and kept, as it may hold data: PersistentVolumeClaim api-data/);
   assert.match(unchanged, /--release shop-api --prune/);
 
@@ -31,17 +34,27 @@ test("what left the file is named and stays, and a button requests its deletion"
 });
 
 test("Guarantee (execution): --prune deletes only what the store knows by uid, last, and the undo brings it back", async () => {
-  await release([workload("front"), service("front", "front"), settings("front-old"), settings("front-other")], "--release front");
+  await release(
+    [workload("front"), service("front", "front"), settings("front-old"), settings("front-other")],
+    "--release front",
+  );
   // Somebody copies all that marks a member, and another one replaces a member.
   const { labels, annotations } = get("ConfigMap", "front-old").metadata;
-  cluster.objects.put({ ...settings("front-copy"), metadata: { name: "front-copy", namespace: "shop", labels, annotations } });
+  cluster.objects.put({
+    ...settings("front-copy"),
+    metadata: { name: "front-copy", namespace: "shop", labels, annotations },
+  });
   cluster.objects.delete({ kind: "ConfigMap", namespace: "shop", name: "front-other" });
   cluster.objects.put(settings("front-other"));
 
   assert.match(await send([workload("front", nextImage)], "--prune"), /--prune needs --release NAME/);
   const pruned = await release([workload("front", nextImage)], "--release front --prune");
   assert.match(pruned.end, /Done and verified/);
-  assert.deepEqual(env.writes(pruned.id).slice(-3), ["PATCH deployments/front", "DELETE services/front", "DELETE configmaps/front-old"]);
+  assert.deepEqual(env.writes(pruned.id).slice(-3), [
+    "PATCH deployments/front",
+    "DELETE services/front",
+    "DELETE configmaps/front-old",
+  ]);
   assert.notEqual(get("ConfigMap", "front-copy"), undefined);
   assert.notEqual(get("ConfigMap", "front-other"), undefined);
 
@@ -60,9 +73,12 @@ test("Guarantee (execution): --prune deletes nothing before the rollout has succ
   assert.match((await run("rollback shop/back")).end, /Done and verified/);
 
   const end = await cardSaying(testEnv, card, /superseded/i);
-  assert.match(end, /1 written \(Deployment back\), 1 not sent \(ConfigMap back-v1\)/);
+  assert.match(end, /1 written \(Deployment back\), 1 not sent \(the deletion of ConfigMap back-v1\)/);
   await testEnv.idle();
-  assert.deepEqual(env.writes(idOf(card)).filter((write) => write.startsWith("DELETE")), []);
+  assert.deepEqual(
+    env.writes(idOf(card)).filter((write) => write.startsWith("DELETE")),
+    [],
+  );
 });
 
 test("a file with the objects of two releases needs a name, and its card shows the move", async () => {
@@ -71,7 +87,10 @@ test("a file with the objects of two releases needs a name, and its card shows t
 
   const both = [settings("left", "2"), settings("right", "2")];
   assert.match(await send(both), /belong to 2 releases: shop-left has ConfigMap left; shop-right has ConfigMap right/);
-  assert.match((await release(both, "--release shop-left")).before, /From release shop-right to shop-left: ConfigMap right/);
+  assert.match(
+    (await release(both, "--release shop-left")).before,
+    /From release shop-right to shop-left: ConfigMap right/,
+  );
   assert.match(await send([settings("right", "2")]), /In release shop-left and not in this file: ConfigMap left/);
 });
 
@@ -94,5 +113,10 @@ test("a new Namespace and all in it are one request", async () => {
   assert.match(applied.before, /3 objects can be dry-run only once an earlier part is written/);
   assert.match(applied.end, /Done and verified/);
   const written = env.writes(applied.id);
-  assert.deepEqual(written, ["POST v1/namespaces", "PATCH configmaps/probe", "PATCH services/probe", "PATCH deployments/probe"]);
+  assert.deepEqual(written, [
+    "POST v1/namespaces",
+    "PATCH configmaps/probe",
+    "PATCH services/probe",
+    "PATCH deployments/probe",
+  ]);
 });

@@ -1,20 +1,32 @@
 // Tests the order of an applied release, its Jobs and hooks, and a release that stops halfway.
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { test } from "node:test";
 import { at } from "../../src/core/json/json.ts";
 import { goodImage, job, secret } from "../support/applied.ts";
-import { annotated, crashingImage, missingImage, nextImage, startReleaseEnv, workload } from "../support/applied-releases.ts";
+import {
+  annotated,
+  crashingImage,
+  missingImage,
+  nextImage,
+  startReleaseEnv,
+  workload,
+} from "../support/applied-releases.ts";
 import { idOf, messageText, requestChange, sendCommand } from "../support/chat.ts";
+import { waitFor } from "../support/commit-runs.ts";
 import { configMap } from "../support/config-maps.ts";
 import { advanceTime, faultOnce, isWriteTo } from "../support/scenario-steps.ts";
 import { ana, ben } from "../support/test-env.ts";
 import { cardSaying } from "../support/undo-if-worse.ts";
-import { storeIn } from "../support/work-in-flight.ts";
 
 const env = await startReleaseEnv(`    - name: nothing-in-vault
       when: { verbs: apply, namespaces: vault, kinds: configmap }
       deny: The vault takes no settings.
+    - name: helm-keeps-its-jobs
+      when: { verbs: delete, risks: helm-owns }
+      deny: Helm owns it.
+    - name: only-ana-reruns
+      when: { verbs: apply, if: '"rerun" in args && "continue" in args' }
+      deny: Send it again yourself.
 `);
 const { testEnv, cluster, release, run, send, type, get, commandsOf } = env;
 
@@ -75,7 +87,12 @@ test("hooks run before and after the workloads, and other hooks are left out by 
 
   const second = await release(file(goodImage));
   assert.match(second.before, /Job seed-blog is left out: it is a hook for pre-install, and this is an upgrade/);
-  assert.deepEqual(env.writes(second.id), ["DELETE jobs/schema", "PATCH jobs/schema", "DELETE jobs/smoke", "PATCH jobs/smoke"]);
+  assert.deepEqual(env.writes(second.id), [
+    "DELETE jobs/schema",
+    "PATCH jobs/schema",
+    "DELETE jobs/smoke",
+    "PATCH jobs/smoke",
+  ]);
 });
 
 test("Guarantee (execution): A migration that fails keeps the new workloads from being written, also in the rest", async () => {
@@ -126,7 +143,8 @@ test("a refused write stops the release, tells the requester, and offers the res
   refuseWrite("part-b");
   const file = ["part-a", "part-b", "part-c"].map((name) => configMap(name, { v: "2" }));
   const failed = await release([...file, secret("part-d", { key: "s3cret-of-d" })]);
-  const counts = /1 written \(ConfigMap part-a\), 1 failed \(ConfigMap part-b\), 2 not sent \(ConfigMap part-c and Secret part-d\)/;
+  const counts =
+    /1 written \(ConfigMap part-a\), 1 failed \(ConfigMap part-b\), 2 not sent \(ConfigMap part-c and Secret part-d\)/;
   assert.match(failed.end, counts);
   const isResult = (message) => counts.test(messageText(message)) && JSON.stringify(message.blocks).includes(ana);
   const result = await testEnv.slack.waitUntil(() => testEnv.slack.messages("#general").find(isResult), "the result");
@@ -134,14 +152,16 @@ test("a refused write stops the release, tells the requester, and offers the res
 
   // Ana wrote the manifest, whoever asks for its rest.
   const byBen = await requestChange(testEnv, ben, `apply --continue ${failed.id}`);
-  const { authors } = await storeIn(join(testEnv.directory, "data")).requests.get(idOf(byBen));
-  assert.deepEqual(authors.map(({ userId }) => userId), [ana]);
+  assert.match(await type(`request ${idOf(byBen)}`), new RegExp(`Written by: \\s*${ana}`));
   await sendCommand(testEnv, ben, `cancel ${idOf(byBen)}`);
 
   const rest = await run(`apply --continue ${failed.id}`);
   assert.match(rest.end, /Rest of r-\w+: apply .*Done and verified/s);
   const sent = ["configmaps/part-b", "configmaps/part-c", "secrets/part-d", "deployments/part-user"];
-  assert.deepEqual(env.writes(rest.id), sent.map((one) => `PATCH ${one}`));
+  assert.deepEqual(
+    env.writes(rest.id),
+    sent.map((one) => `PATCH ${one}`),
+  );
   assert.match(await type(`apply --continue ${failed.id}`), /Release parts has changed since/);
 
   await run(`undo ${rest.id}`);
@@ -150,18 +170,26 @@ test("a refused write stops the release, tells the requester, and offers the res
 });
 
 test("Guarantee (policy): No Namespace is created for a file of which the policy denies a later object", async () => {
-  assert.match(await send([namespace("vault"), placed(configMap("key", { a: "1" }), "vault")]), /The vault takes no settings/);
+  assert.match(
+    await send([namespace("vault"), placed(configMap("key", { a: "1" }), "vault")]),
+    /The vault takes no settings/,
+  );
   assert.equal(get("Namespace", "vault", ""), undefined);
 });
 
 test("Guarantee (execution): An object of a new Namespace is not written if the cluster would alter it, or add a risk", async () => {
   const cases = [
-    ["altered", { image: nextImage }, /The cluster would alter spec\.template\.spec\.containers\[0\]\.image of .*altered/],
+    [
+      "altered",
+      { image: nextImage },
+      /The cluster would alter spec\.template\.spec\.containers\[0\]\.image of .*altered/,
+    ],
     ["risky", { securityContext: { privileged: true } }, /What the cluster adds brings a new risk: .*privileged/],
   ];
   for (const [name, added, says] of cases) {
     const answer = placed(workload(name, goodImage, added), name);
-    const isDryRun = ({ method, path, query }) => method === "PATCH" && path.endsWith(`/${name}`) && query.has("dryRun");
+    const isDryRun = ({ method, path, query }) =>
+      method === "PATCH" && path.endsWith(`/${name}`) && query.has("dryRun");
     for (const _ of [1, 2]) faultOnce(cluster, isDryRun, { status: 200, body: JSON.stringify(answer) });
 
     const { end } = await release([namespace(name), placed(workload(name), name)]);
@@ -176,6 +204,50 @@ test("the manifest of a release that stopped is erased after a day", async () =>
   const failed = await release([configMap("late-a", { v: "1" }), configMap("late-b", { v: "1" })]);
   await advanceTime(env, 24 * 3_600_000 + 1_000);
   await testEnv.idle();
-  assert.match(await type(`apply --continue ${failed.id}`), /The bot has no manifest of r-\w+\. It keeps one for a day/);
+  assert.match(
+    await type(`apply --continue ${failed.id}`),
+    /The bot has no manifest of r-\w+\. It keeps one for a day/,
+  );
   assert.match(await type(`undo ${failed.id} --dry-run`), /delete ConfigMap late-a/);
+});
+
+test("Guarantee (policy): Rules about an owner hold for a Job that is replaced, and those about flags for the rest", async () => {
+  const owned = annotated(job("chart"), { "meta.helm.sh/release-name": "chart", "meta.helm.sh/release-namespace": "shop" });
+  cluster.objects.put({ ...owned, metadata: { ...owned.metadata, labels: { "app.kubernetes.io/managed-by": "Helm" } } });
+  await waitFor("the Job", () => at(get("Job", "chart"), "status", "succeeded") === 1);
+  assert.match(await send([job("chart", nextImage)]), /Helm owns it/);
+
+  refuseWrite("again-b");
+  const failed = await release([configMap("again-a", { v: "1" }), configMap("again-b", { v: "1" })], "--rerun");
+  assert.match(await type(`apply --continue ${failed.id}`), /Send it again yourself/);
+});
+
+test("a corrected file makes the restarts that the stopped request did not", async () => {
+  const reader = workload("reader", goodImage, { envFrom: [{ configMapRef: { name: "read" } }] });
+  const file = (value, image) => [configMap("read", { value }), reader, hook(job("before-read", image), "pre-upgrade")];
+  await release(file("1", goodImage));
+  assert.match((await release(file("2", crashingImage))).end, /Job before-read failed/);
+  assert.equal(at(get("Deployment", "reader"), "spec", "template", "metadata", "annotations"), undefined);
+
+  const corrected = await release(file("2", goodImage));
+  assert.match(corrected.before, /the bot restarts Deployment reader/);
+  assert.match(corrected.end, /Done and verified/);
+  assert.equal(env.writes(corrected.id).at(-1), "PATCH deployments/reader");
+  assert.doesNotMatch((await release(file("2", goodImage))).before, /restarts/);
+});
+
+test("a Job that succeeded does not run again for a conflict, or because its release failed", async () => {
+  const labelled = { ...job("tiered"), metadata: { name: "tiered", namespace: "shop", labels: { tier: "a" } } };
+  await release([labelled]);
+  cluster.objects.edit({ kind: "Job", namespace: "shop", name: "tiered" }, { metadata: { labels: { tier: "b" } } });
+  assert.match(await send([labelled]), /tier is managed by somebody-else/);
+
+  const once = job("once", goodImage, { ttlSecondsAfterFinished: 0 });
+  const stuck = await env.start([once, workload("after-once", missingImage)]);
+  await waitFor("the rollout", () => get("Deployment", "after-once") !== undefined);
+  await waitFor("the Job's end", () => get("Job", "once") === undefined);
+  await testEnv.idle();
+  await type(`cancel ${idOf(stuck)}`);
+  await testEnv.idle();
+  assert.match((await release([once, workload("after-once")])).before, /Job once has succeeded with this spec/);
 });

@@ -30,7 +30,10 @@ test("Guarantee (execution): One undo restores every object of an apply, and del
   assert.ok(commandsOf(second.card).includes(`undo ${second.id} --dry-run`));
 
   const undo = await run(`undo ${second.id}`);
-  assert.match(undo.before, new RegExp(`Undo of ${second.id}: restore Deployment menu, ConfigMap menu in shop, and delete Service menu`));
+  assert.match(
+    undo.before,
+    new RegExp(`Undo of ${second.id}: restore Deployment menu, ConfigMap menu in shop, and delete Service menu`),
+  );
   assert.doesNotMatch(undo.before, /no reason given|Changed since/);
   assert.match(undo.end, /Done and verified/);
   assert.deepEqual(env.writes(undo.id), ["PATCH configmaps/menu", "PATCH deployments/menu", "DELETE services/menu"]);
@@ -96,7 +99,10 @@ test("Guarantee (execution): An undo deletes no data, nothing that is in use or 
 });
 
 test("Guarantee (policy): A rule against deleting an object holds for an undo and for --prune", async () => {
-  const applied = await release([configMap("guarded", { a: "1" }), configMap("beside", { a: "1" })], "--release guarded");
+  const applied = await release(
+    [configMap("guarded", { a: "1" }), configMap("beside", { a: "1" })],
+    "--release guarded",
+  );
   assert.match(await type(`undo ${applied.id}`), /It is guarded/);
   assert.match(await env.send([configMap("beside", { a: "1" })], "--release guarded --prune"), /It is guarded/);
 });
@@ -120,7 +126,10 @@ test("a rollback names the objects that came with the revision, and offers the u
   const second = await release([configMap("door", { URL: "db" }), workload("door", nextImage, reading("door"))]);
 
   const card = await requestChange(testEnv, ana, "rollback shop/door");
-  assert.match(messageText(card), new RegExp(`applied by ${second.id} together with ConfigMap door. This rollback restores none of that`));
+  assert.match(
+    messageText(card),
+    new RegExp(`applied by ${second.id} together with ConfigMap door. This rollback restores none of that`),
+  );
   assert.ok(commandsOf(card).includes(`undo ${second.id} --dry-run`));
   await approve(testEnv, ben, card);
   await env.ended(card);
@@ -133,7 +142,8 @@ test("a rollback names the objects that came with the revision, and offers the u
 
 test("a release keeps the way back of its last ten requests, and no value of a Secret", async () => {
   const ids = [];
-  for (let number = 0; number <= 10; number += 1) ids.push((await release([configMap("count", { n: `${number}` })])).id);
+  for (let number = 0; number <= 10; number += 1)
+    ids.push((await release([configMap("count", { n: `${number}` })])).id);
   assert.match(await type(`undo ${ids[0]}`), /no copy of what r-\w+ replaced.*last 10 applies/s);
   assert.match(await type(`undo ${ids[1]} --dry-run`), /Undo of/);
 
@@ -141,4 +151,18 @@ test("a release keeps the way back of its last ten requests, and no value of a S
   const second = await release([secret("token", { value: "second-s3cret" })]);
   assert.match(second.before, /Undo: not possible\. Secret token stays, as the bot keeps no old values of a Secret/);
   assert.match(await type(`undo ${second.id}`), /Nothing to undo.*keeps no old values/s);
+});
+
+test("Guarantee (execution): An undo does not scale down a StatefulSet that would delete its claims", async () => {
+  const set = (replicas, image) => {
+    const { spec, ...rest } = workload("queue", image);
+    const persistentVolumeClaimRetentionPolicy = { whenScaled: "Delete" };
+    return { ...rest, kind: "StatefulSet", spec: { ...spec, replicas, serviceName: "queue", persistentVolumeClaimRetentionPolicy } };
+  };
+  await release([set(1, goodImage)]);
+  const grown = await release([set(2, nextImage)]);
+
+  assert.match((await run(`undo ${grown.id}`)).before, /StatefulSet queue keeps its replicas, as fewer pods would delete/);
+  const { replicas, template } = get("StatefulSet", "queue").spec;
+  assert.deepEqual([replicas, template.spec.containers[0].image], [2, goodImage]);
 });

@@ -255,6 +255,16 @@ test("a Job that fails ends kubectl apply with a failure, and one that succeeds 
   assert.match(all, /Job late failed: Job was active longer than specified deadline.*logs production:shop\/job\/late/s);
 });
 
+test("a named release is pruned and undone from a terminal", async () => {
+  const folder = writeFiles(testEnv, { "a.yaml": configMap("pruned-a"), "b.yaml": configMap("pruned-b") });
+  await succeeds(`apply -f ${folder} -n shop --release pruned`);
+  const [id] = /r-\w{7}/.exec(await succeeds(`kubectl apply -f ${folder}/a.yaml -n shop --release pruned --prune`));
+  assert.equal(live("ConfigMap", "pruned-b"), null);
+
+  await succeeds(`undo ${id}`);
+  assert.equal(at(live("ConfigMap", "pruned-b"), "data", "a"), "ü");
+});
+
 test("Guarantee (secrets): A Secret's new value from a terminal never passes through Slack", async () => {
   const [literal, inFile, edited, manifest] = ["barley-soup-78", "olive-loaf-79\r\n", "rye-crust-80", "plum-jam-81"];
   const folder = writeFiles(testEnv, { token: inFile });

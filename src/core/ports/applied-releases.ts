@@ -1,7 +1,8 @@
 // The ports to applied releases: one for verbs, and the store's.
 
 import type { RequestId } from "../ids.ts";
-import type { Member, ReleaseId, SavedApply, SavedWrite } from "../records/applied-release.ts";
+import type { KubeObject, Locator } from "../kube/kube.ts";
+import type { Member, ReleaseId, SavedApply, SavedWrite, UnusedConfig } from "../records/applied-release.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 import type { CommandContext } from "../verbs/context.ts";
 
@@ -37,19 +38,23 @@ export interface PastApply extends Omit<SavedApply, "writes"> {
   readonly later: readonly (RequestId | null)[];
   /** The request that first sent the same file. */
   readonly first: RequestId;
-  /** It has restarted users of the configuration that it changed. */
-  readonly hasRestarted: boolean;
 }
 
 export interface AppliedReleases extends MemberReads {
   /** Refuses while the request still writes. One of a private incident is found only in that incident's channel. */
   past(request: RequestId, context: CommandContext): Promise<PastApply | Refusal>;
+  /** Of the requests that have stopped since the last one that was done. */
+  unusedConfig(release: ReleaseId, context: CommandContext): Promise<readonly UnusedConfig[]>;
+  /** Whether a rule lets the requester apply this object. */
+  mayApply(ref: Locator, object: KubeObject): boolean;
 }
 
 /** For callers without a store. */
 export const noAppliedReleases: AppliedReleases = {
   find: async () => [],
   members: async () => [],
+  unusedConfig: async () => [],
+  mayApply: () => false,
   past: async (id) =>
     refuse("no-such-request", `Only the running bot knows ${id}.`, "Type it in Slack, with --dry-run."),
 };

@@ -101,7 +101,7 @@ export interface Cluster {
   readSub(object: Locator, subresource: string): Promise<KubeObject | null | Refusal>;
   /**
    * Reads an object or subresource with the caller's role, to guard an approved call or to find out whether it landed.
-   * The result is never shown.
+   * Only `apply` shows the result, as the old state of an object that the person may apply.
    */
   readToWrite(object: Locator, subresource?: string): Promise<KubeObject | null | Refusal>;
   list(query: ListQuery): Promise<KubeList | Refusal>;

@@ -2,7 +2,6 @@
 
 import type { RequestId } from "../ids.ts";
 import { apiVersionOf, type KubeObject, type Locator, type ObjectRef, resourceName } from "../kube/kube.ts";
-import type { Invocation } from "./types/plan.ts";
 
 export interface ReleaseId {
   readonly clusterUid: string;
@@ -35,6 +34,14 @@ export interface PlannedRelease extends ReleaseId {
   readonly undoes?: RequestId;
   /** The request that stopped, whose file this one applies again. */
   readonly continues?: RequestId;
+  readonly concerned?: readonly ConcernedRelease[];
+}
+
+/** One member of a release that a plan joins or takes from, and of which it changes no object. */
+export interface ConcernedRelease {
+  readonly release: string;
+  readonly object: ObjectRef;
+  readonly labels: Readonly<Record<string, string>>;
 }
 
 /** One change of a request. */
@@ -45,11 +52,11 @@ export interface SavedWrite {
   readonly after: KubeObject | null;
 }
 
-export interface Continued {
-  readonly writes: readonly SavedWrite[];
-  /** It was sent with --no-restart. */
-  readonly noRestart: boolean;
-  readonly hasRestarted: boolean;
+/** A ConfigMap or a Secret that a request wrote before it stopped. */
+export interface UnusedConfig {
+  readonly write: SavedWrite;
+  /** The full names of the workloads that have got new pods since. */
+  readonly except: readonly string[];
 }
 
 /** What a request of a release would replace, in the order of its plan. It is stored encrypted. */
@@ -58,7 +65,7 @@ export interface SavedApply {
   readonly release: ReleaseId;
   readonly writes: readonly SavedWrite[];
   /** The command with its manifest, for a day after the request has stopped halfway. */
-  readonly args?: Invocation["args"];
+  readonly args?: Readonly<Record<string, string>>;
 }
 
 /** So many requests of each release can be undone. */

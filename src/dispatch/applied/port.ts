@@ -1,22 +1,42 @@
 // Gives verbs the members of applied releases, and what one of their requests has written.
 
 import type { RequestId } from "../../core/ids.ts";
+import type { Person } from "../../core/person.ts";
 import type { AppliedReleases, PastApply } from "../../core/ports/applied-releases.ts";
 import { hasLanded } from "../../core/records/applied-progress.ts";
-import { keptApplies, type SavedApply, type SavedWrite } from "../../core/records/applied-release.ts";
+import { keptApplies, type ReleaseId, type SavedApply, type SavedWrite } from "../../core/records/applied-release.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
+import { mayApply, type PolicyDeps } from "./may-apply.ts";
+import { hasStopped, type Landed, listUnusedConfig } from "./unrestarted.ts";
 
 type Store = Deps["store"];
 
-export function appliedReleasesPort({ store }: Pick<Deps, "store">): AppliedReleases {
+export function appliedReleasesPort(deps: Pick<Deps, "store"> & PolicyDeps, person: Person): AppliedReleases {
+  const { store } = deps;
   return {
     find: (clusterUid, keys) => store.appliedReleases.find(clusterUid, keys),
     members: (release) => store.appliedReleases.members(release),
     past: (id, context) => findPastApply(store, id, context),
+    unusedConfig: async (release, context) => listUnusedConfig(await listStopped(store, release, context)),
+    mayApply: (ref, object) => mayApply(deps, person, ref, object),
   };
+}
+
+/** Newest first. */
+async function listStopped(store: Store, release: ReleaseId, context: CommandContext): Promise<readonly Landed[]> {
+  const ids = (await store.appliedReleases.requests(release)).filter((id) => id !== context.requestId);
+  const stopped: Landed[] = [];
+  for (const id of ids.toReversed()) {
+    const request = await store.requests.get(id);
+    if (request === null || !hasStopped(request)) break;
+
+    const saved = (await isVisible(store, id, context)) ? await store.appliedReleases.saved(id) : null;
+    if (saved !== null) stopped.push({ request, writes: landedWrites(request, saved) });
+  }
+  return stopped;
 }
 
 async function findPastApply(store: Store, id: RequestId, context: CommandContext): Promise<PastApply | Refusal> {
@@ -46,7 +66,6 @@ async function findPastApply(store: Store, id: RequestId, context: CommandContex
     writes: [...earlier.flatMap(({ writes }) => writes), ...landedWrites(request, saved)],
     later: later.map((other) => (hidden.has(other) ? null : other)),
     first: earlier[0]?.request ?? id,
-    hasRestarted: request.execution.restarts?.some(({ isDone }) => isDone) === true,
   };
 }
 

@@ -1,6 +1,7 @@
 // Keeps an applied release in step with its request, in the transaction of each transition. So a crash loses no member.
 
 import { parseRequestId } from "../../core/ids.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import { hasLanded, isPartlyWritten } from "../../core/records/applied-progress.ts";
 import {
@@ -29,7 +30,7 @@ export async function syncAppliedRelease(tx: Tx, before: Request, request: Reque
   const isNew = step !== undefined && (step.index !== earlier?.index || step.state !== earlier.state);
   if (isNew) await recordStep(tx, request, step);
 
-  if (request.state === "done") await recordSucceededJobs(tx, request, applied);
+  if (request.state === "done") await recordSucceededJobs(tx, request, () => true);
   else if (isOver(request) && isPartlyWritten(request)) await keepManifest(tx, request);
 }
 
@@ -70,12 +71,20 @@ async function recordStep(tx: Tx, { plan }: Request, step: StepRecord): Promise<
 
 const withoutDigest = ({ digest: _, ...member }: Member): Member => member;
 
-async function recordSucceededJobs(tx: Tx, { plan, execution }: Request, applied: PlannedRelease): Promise<void> {
+/** The digest keeps a Job from running again after its TTL. */
+export async function recordSucceededJobs(
+  tx: Tx,
+  { plan, execution }: Request,
+  hasSucceeded: (job: ObjectRef) => boolean,
+): Promise<void> {
+  const { applied } = plan;
+  if (applied === undefined) return;
+
   const members = new Map(applied.members.map((member) => [member.key, member]));
   const jobs = (execution?.steps ?? []).filter(hasLanded).flatMap(({ index, createdId }) => {
     const change = plan.changes[index];
     const isJob = change?.kind === "object" && change.operation !== "delete" && isOfKind(change.object, "jobs.batch");
-    const member = isJob ? members.get(memberKey(change.object)) : undefined;
+    const member = isJob && hasSucceeded(change.object) ? members.get(memberKey(change.object)) : undefined;
     return member === undefined ? [] : [{ ...member, uid: createdId ?? member.uid }];
   });
   await tx.appliedReleases.putMembers(applied.clusterUid, jobs);

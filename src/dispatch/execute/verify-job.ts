@@ -13,6 +13,7 @@ import { jobStatus } from "../../kubernetes/job-status.ts";
 import { describeExit } from "../../kubernetes/judges/pod.ts";
 import { selectorText } from "../../kubernetes/selectors/text.ts";
 import { listAll } from "../after-change/pods.ts";
+import { recordSucceededJobs } from "../applied/record.ts";
 import type { Deps } from "../deps.ts";
 
 type JobGoal = Extract<Goal, { kind: "complete" }>;
@@ -101,5 +102,6 @@ async function storeEnd({ store }: Deps, { id }: Request, end: Execution["endedJ
     const execution = { ...request.execution, endedJobs: { ...request.execution.endedJobs, ...end } };
     if (!(await tx.requests.replace({ ...request, execution, revision: request.revision + 1 }, request.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
+    await recordSucceededJobs(tx, request, (job) => end?.[fullName(job)]?.kind === "reached");
   });
 }

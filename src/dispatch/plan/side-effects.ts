@@ -2,7 +2,7 @@
 // They are derived from the stored plan, so they also hold at execution, at the merge, and for requests of older versions.
 
 import { effectQuestion, equivalentCommands, isCoveredByCommand } from "../../changes/implied-verbs.ts";
-import { placesOfChange } from "../../changes/object-places.ts";
+import { objectPlace, placesOfChange } from "../../changes/object-places.ts";
 import { isReleaseField } from "../../changes/release-fields.ts";
 import { sameEffects } from "../../changes/same-effects.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
@@ -27,7 +27,7 @@ interface Context {
 type CausedCommand = Invocation & { readonly cause: string };
 
 export function sideEffectQuestions(context: Context): readonly StepQuestion[] {
-  if (context.plan.applied !== undefined) return deletionQuestions(context);
+  if (context.plan.applied !== undefined) return [...deletionQuestions(context), ...releaseQuestions(context)];
   const commit = findCommit(context.plan.changes);
   if (commit === undefined) return upgradeQuestions(context);
   const waiting = commit.waiting.objects.flatMap((change) => waitingQuestions(context, commit, change));
@@ -46,6 +46,19 @@ function deletionQuestions(context: Context): readonly StepQuestion[] {
     const cause = `It also deletes ${change.object.kind.kind} ${change.object.name}`;
     return typedStep(context, change, { verb: "delete", args: { target: exactName(change.object) }, cause });
   });
+}
+
+/** Joining a release, or taking from it, needs what an apply of one of its objects would. */
+function releaseQuestions({ plan, asked, environmentOf }: Context): readonly StepQuestion[] {
+  return (plan.applied?.concerned ?? []).map(({ release, object, labels }) => ({
+    ...asked,
+    step: asked.verb,
+    typed: asked.verb,
+    verbKind: "change",
+    places: [{ ...objectPlace(object), environment: environmentOf(object.cluster), labels }],
+    ...riskFields([]),
+    sideEffect: `It also changes release ${release}`,
+  }));
 }
 
 const waitingCause = "The sync would also deploy commits that wait in the branch";

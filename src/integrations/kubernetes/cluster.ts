@@ -2,7 +2,7 @@
 
 import type { ClusterConfig, ImpersonationConfig } from "../../core/config/config.ts";
 import type { RandomBytes } from "../../core/ids.ts";
-import { isJsonObject, textAt } from "../../core/json/json.ts";
+import { isJsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { apiVersionOf, type KubeObject, pathOf } from "../../core/kube/kube.ts";
 import type { ReadQuery } from "../../core/kube/lists.ts";
 import { secretReaderUser } from "../../core/kube/secret-reader.ts";
@@ -119,15 +119,20 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
   const identityGuard = parts.checkUid && createIdentityGuard(identity, clock);
   const writer = identityGuard ? api.as(actor).through(identityGuard.wrap) : api.as(actor);
   const known = knownSecrets(parts.secretTagKey, [info.name, info.environment]);
+  // If the values of a Secret that the caller may not read were hidden in their own text, that would test many guesses.
+  const unreadable = new Set<string>();
   const shown = (object: KubeObject): KubeObject => {
     const tagged = tagSecret(object, parts.secretTagKey);
-    if (tagged !== object) known.learn(object);
+    const { namespace, name } = mapAt(object, "metadata");
+    if (tagged !== object && !unreadable.has(`${namespace}/${name}`)) known.learn(object);
     return tagged;
   };
   const shownAlone = (object: KubeObject): KubeObject =>
     tagSecret(object, parts.secretTagKey) === object ? object : knownSecrets(parts.secretTagKey).hide(object);
   const readAt = async (api: Api, object: ReadQuery, subresource?: string): Promise<KubeObject | null | Refusal> => {
     const body = await api.get(pathOf(object, subresource));
+    if (isRefusal(body) && body.code === "cluster-forbids" && object.kind.resource === "secrets")
+      unreadable.add(`${object.namespace}/${object.name}`);
     if (isRefusal(body) || !isJsonObject(body)) return isRefusal(body) ? body : null;
     const typeMeta = subresource === undefined ? { apiVersion: apiVersionOf(object.kind), kind: object.kind.kind } : {};
     return (object.forDisplay ? shownAlone : shown)({ ...typeMeta, ...body });

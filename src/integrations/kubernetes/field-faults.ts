@@ -63,7 +63,8 @@ function decodingFaults(message: string): readonly FieldFault[] {
     field: `.${visible(field)}`,
     says: notAField,
   }));
-  const [, got, field, wanted] = /cannot unmarshal (\w+) into Go struct field \w*(\S+) of type (\S+)/.exec(listed) ?? [];
+  const [, got, field, wanted] =
+    /cannot unmarshal (\w+) into Go struct field \w*(\S+) of type (\S+)/.exec(listed) ?? [];
   return field === undefined ? unknown : [{ field, says: `must be of type ${wanted}, not ${got}` }];
 }
 

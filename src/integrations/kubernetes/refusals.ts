@@ -133,10 +133,13 @@ function checkAdmissionPolicy(cluster: string, answer: Answer): Refusal | null {
 }
 
 function impersonationRefusal(cluster: string, message: string): Refusal {
-  return botRefusal(
+  const refusal = botRefusal(
     `Cluster ${cluster} does not allow the bot to act as you: ${message}`,
     "The bot's admin must apply the output of countersign rbac. To see what is missing: countersign doctor",
   );
+  // Constrained impersonation is granted by kind.
+  const [, resource] = /cannot impersonate-on:\S+ resource "([^"]+)"/.exec(message) ?? [];
+  return resource === undefined ? refusal : withDetail({ kind: "missing-approved-right", resource }, refusal);
 }
 
 function rejectionRefusal(

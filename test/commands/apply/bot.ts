@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { verbs } from "../../../src/commands/index.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
+import { noAppliedReleases } from "../../../src/core/ports/applied-releases.ts";
 import type { Ports } from "../../../src/core/ports/index.ts";
 import { noPastChanges } from "../../../src/core/ports/past-changes.ts";
 import { objectChanges, type Plan } from "../../../src/core/records/plan.ts";
@@ -33,7 +34,16 @@ export async function openBot(kubeconfig: string) {
   const cluster = clusters.get("one") ?? assert.fail("no cluster");
   const deps = { config: { clusters: [] } } as unknown as Parameters<typeof preparePlan>[0];
   const others = { clock: systemClock, pastChanges: noPastChanges, checks: { denies: () => null } };
-  const ports = { ...others, clusters, manifests, withAffected: async (plan: Plan) => plan } as unknown as Ports;
+  let undone: Plan | null = null;
+  const appliedReleases = { ...noAppliedReleases, past: async (request) => toPastApply(request, undone) };
+  const ports = {
+    ...others,
+    appliedReleases,
+    nameCheck: () => () => true,
+    clusters,
+    manifests,
+    withAffected: async (plan: Plan) => plan,
+  } as unknown as Ports;
 
   async function invoked(text: string, manifest?: JsonObject) {
     const parsed = parse(text, verbs);
@@ -71,6 +81,11 @@ export async function openBot(kubeconfig: string) {
     return assert.fail(`${text}: the object kept changing`);
   }
 
+  function undo(applied: Plan): Promise<Plan | Refusal> {
+    undone = applied;
+    return run("apply --undo r-4k7m2qx");
+  }
+
   async function diff(manifest: JsonObject): Promise<string> {
     const command = await invoked("diff", manifest);
     assert.ok(!isRefusal(command));
@@ -84,8 +99,16 @@ export async function openBot(kubeconfig: string) {
     await manifests.close();
   }
 
-  return { cluster, plan, run, diff, close };
+  return { cluster, plan, run, undo, diff, close };
 }
+
+const toPastApply = (request, { applied, changes }) => ({
+  request,
+  release: { clusterUid: applied.clusterUid, name: applied.name },
+  cluster: "one",
+  writes: changes,
+  later: [],
+});
 
 /** What the card or the refusal says about fields. */
 export function remarksOf(outcome: Plan | Refusal): string {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { verbs } from "../../../src/commands/index.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
+import { noAppliedReleases } from "../../../src/core/ports/applied-releases.ts";
 import type { Ports } from "../../../src/core/ports/index.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
@@ -42,7 +43,8 @@ export async function openByBot(kubeconfig: string): Promise<ByBot> {
   const cluster = clusters.get("one");
   assert.ok(action !== undefined && cluster !== null);
   const deps = { config: { clusters: [] } } as unknown as Parameters<typeof preparePlan>[0];
-  const ports = { clusters, manifests, withAffected: async (plan) => plan } as unknown as Ports;
+  const ofReleases = { appliedReleases: noAppliedReleases, nameCheck: () => () => true };
+  const ports = { ...ofReleases, clusters, manifests, withAffected: async (plan) => plan } as unknown as Ports;
   return {
     async apply({ name, applied, force }, namespace, beforeSent) {
       const args = { manifest: JSON.stringify(named(applied, name, namespace)), forceConflicts: force === true };

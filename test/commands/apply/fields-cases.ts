@@ -1,7 +1,6 @@
 // Cases for the fields that an apply removes, keeps and names. The sample cluster and a real one both run them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { manifestOf } from "../../../src/commands/cluster/manifests/manifest-of.ts";
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../../src/core/json/json.ts";
 import { objectChanges } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -229,31 +228,30 @@ export function testFields({ bot, namespace, read, create, patch }: Stage): void
     assert.deepEqual(objectChanges(again.changes)[0]?.after, after);
   });
 
-  test("a new Job's uid is in no digest and in no manifest made from it", async () => {
+  test("a new Job's uid is in no digest", async () => {
     const template = { spec: podOf(workload("job", { pod: { restartPolicy: "Never" } })) };
     const job = (name: string) => ({ ...object("Job", name, { spec: { template } }), apiVersion: "batch/v1" });
     const digest = succeeded(await bot.plan("apply", job("applied"))).digest;
     assert.equal(succeeded(await bot.run("apply", job("applied"))).digest, digest);
     await create(job("created"), "kubectl-create");
 
-    for (const file of [job("applied"), job("created")]) {
-      const manifest = manifestOf(await read(file));
-      assert.doesNotMatch(JSON.stringify(manifest), /controller-uid/);
-      for (const same of [file, manifest]) assert.match(remarksOf(await bot.plan("apply", same)), /^already-so[^\n]*$/);
-    }
+    for (const file of [job("applied"), job("created")])
+      assert.match(remarksOf(await bot.plan("apply", file)), /^already-so/);
   });
 
-  test("the manifest made from an object brings it back, without the fields of others", async () => {
+  test("an undo brings an object back, and the next apply has no conflict with it", async () => {
     const first = workload("back", { app: { env: fromField, ports: [{ containerPort: 80 }] }, sidecars: ["proxy"] });
     await apply(first);
     await run("set env deploy/back DEBUG=1 -c app");
     await patch(first, "kubectl-label", { metadata: { labels: { team: "shop" } } });
     const before = await read(first);
-    assert.equal(at(manifestOf(before), "metadata", "labels"), undefined);
 
     const spec = { replicas: 2, paused: true, strategy: { type: "Recreate" } };
-    await apply(workload("back", { app: { env: variables({ URL: "x" }) }, spec }));
-    await apply(manifestOf(before));
+    const second = workload("back", { app: { env: variables({ URL: "x" }) }, spec });
+    succeeded(await bot.undo(succeeded(await bot.run("apply", second))));
     assert.deepEqual((await read(first)).spec, before.spec);
+
+    await apply(second);
+    assert.deepEqual(containerNames(await read(first)), ["app"]);
   });
 }

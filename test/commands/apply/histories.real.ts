@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import fc from "fast-check";
-import { manifestOf } from "../../../src/commands/cluster/manifests/manifest-of.ts";
 import { at, type Json, type JsonObject, listAt, mapAt } from "../../../src/core/json/json.ts";
+import type { Plan } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { fieldDifferences } from "../../../src/kubernetes/diff.ts";
 import { startTestCluster } from "../../cluster/start.ts";
@@ -51,7 +51,8 @@ function withLists(spec: Json): JsonObject {
   return { ...mapAt(spec), template: { ...mapAt(spec, "template"), spec: { ...pod, containers } } };
 }
 
-async function applyAndCheck(name: string, parts: DeploymentParts, flags: string): Promise<void> {
+/** Returns null if nothing had to change. */
+async function applyAndCheck(name: string, parts: DeploymentParts, flags: string): Promise<Plan | null> {
   const file = deployment(namespace, name, parts);
   const diff = await bot.diff(file);
   let outcome = await bot.run(`apply ${flags}`, file);
@@ -76,14 +77,12 @@ async function applyAndCheck(name: string, parts: DeploymentParts, flags: string
   // Only edits by hand may stay, and the replicas.
   for (const line of kept) assert.match(line, /set by kubectl-set|“replicas: /);
   if (kept.length > 0) assert.notDeepEqual(differing, [], remarks);
+  return isRefusal(outcome) ? null : outcome;
 }
 
-/** Takes back the bot's last apply. */
-const undo = (before: JsonObject) => bot.run("apply", manifestOf(before));
-
-async function undoAndCheck(name: string, before: JsonObject): Promise<void> {
-  const outcome = await undo(before);
-  assert.ok(!isRefusal(outcome) || outcome.code === "already-so", remarksOf(outcome));
+async function undoAndCheck(name: string, applied: Plan, before: JsonObject): Promise<void> {
+  const outcome = await bot.undo(applied);
+  assert.ok(!isRefusal(outcome), remarksOf(outcome));
   assert.deepEqual((await settled(name)).spec, before.spec);
 }
 
@@ -108,12 +107,9 @@ test("Guarantee (kubernetes): After an apply, an object equals its file but for 
 
     for (const step of steps) {
       const before = await settled(name);
-      if (step.kind !== "apply") await change(name, step);
-      else await applyAndCheck(name, step.file, step.flags);
-
-      // An undo does not bring back what was taken from others.
-      const hasHandEdits = /"manager":"kubectl-set"|"subresource":"scale"/.test(JSON.stringify(before));
-      if (step.kind === "apply" && step.isUndone) await (hasHandEdits ? undo(before) : undoAndCheck(name, before));
+      const applied =
+        step.kind === "apply" ? await applyAndCheck(name, step.file, step.flags) : await change(name, step);
+      if (applied && step.isUndone) await undoAndCheck(name, applied, before);
     }
     await kubectl.run(`delete --wait=false deployment/${name}`);
   });

@@ -124,7 +124,6 @@ describe("documents", () => {
       "kind: Pod\nmetadata: {name: a}",
       "apiVersion: v1\nmetadata: {name: a}",
       "apiVersion: v1\nkind: Pod",
-      "apiVersion: v1\nkind: Pod\nmetadata: {generateName: a-}",
       "- a\n- b",
       "just words",
       "apiVersion: v1\nkind: Pod\nmetadata: {name: 7}",

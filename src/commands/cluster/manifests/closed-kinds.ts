@@ -1,5 +1,6 @@
 // Reads old objects with the approved group, and notes on a refusal which objects of the manifest RBAC has refused.
 
+import type { AppliedReleases } from "../../../core/ports/applied-releases.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument } from "../../../core/ports/manifests.ts";
 import { detailOf, isRefusal, type Refusal, withDetail } from "../../../core/refusal.ts";
@@ -12,9 +13,10 @@ const isForbidden = (answer: unknown): boolean => isRefusal(answer) && answer.co
 
 /**
  * Whoever may request a Secret need not be able to read it. Its values are replaced before they leave the adapter.
+ * A refusal or "nothing to change" comes before the policy's decision, so the policy is asked here too.
  * `diff` has no approved group, so it shows only what its person may read.
  */
-export function withApprovedReads(cluster: Cluster): Cluster {
+export function withApprovedReads(cluster: Cluster, { mayApply }: Pick<AppliedReleases, "mayApply">): Cluster {
   return {
     ...cluster,
     read: async (object) => {
@@ -22,7 +24,8 @@ export function withApprovedReads(cluster: Cluster): Cluster {
       if (!isForbidden(own)) return own;
 
       const approved = await cluster.readToWrite(object);
-      return isForbidden(approved) ? own : approved;
+      if (isRefusal(approved)) return isForbidden(approved) ? own : approved;
+      return mayApply(object, approved ?? {}) ? approved : own;
     },
   };
 }
@@ -56,6 +59,6 @@ export async function withManifestObjects(refusal: Refusal, manifest: Manifest):
 
 /** An admission plugin's refusal names no right. */
 function lacksRight(prepared: Attempt["prepared"], resource: string): boolean {
-  if (!isRefusal(prepared) || prepared.byOthers === true) return false;
+  if (!isRefusal(prepared)) return false;
   return (detailOf(prepared, "missing-right") ?? detailOf(prepared, "missing-approved-right"))?.resource === resource;
 }

@@ -36,6 +36,8 @@ async function planUnreadableSecret(
   object: FileObject,
   forbidden: Refusal,
 ): Promise<Entry | Refusal> {
+  if (!context.mayApply(object.place, object.content)) return forbidden;
+
   const created = await planPost(context, object);
   if (!isRefusal(created))
     return { ...created, changes: created.changes.map((change) => ({ ...change, isUnreadable: true })) };

@@ -28,7 +28,15 @@ export interface ConfigUsers {
 interface Options {
   readonly restart: "all" | "none";
   readonly context: CommandContext;
+  readonly earlier: readonly WrittenEarlier[];
 }
+
+/** By a request that stopped before its restarts. `except` are the workloads that have got new pods since. */
+export interface WrittenEarlier extends Written {
+  readonly except: readonly string[];
+}
+
+type Change = ConfigChange & Partial<Pick<WrittenEarlier, "except">>;
 
 const noRestarts: PlannedRestarts = { changes: [], risks: [], affected: [], runs: [] };
 const leaveThem = "To apply it without restarts, add --no-restart.";
@@ -39,7 +47,7 @@ export async function readConfigUsers(
   objects: readonly Written[],
   options: Options,
 ): Promise<readonly ConfigUsers[] | Refusal> {
-  const changed = objects.flatMap((object) => toConfigChange(object, options.restart) ?? []);
+  const changed = [...options.earlier, ...objects].flatMap((object) => toConfigChange(object, options.restart) ?? []);
   const found: ConfigUsers[] = [];
   for (const changes of Map.groupBy(changed, ({ configMap }) => configMap.ref.namespace).values()) {
     const users = await readNamespace(clusters, { changes, objects }, options);
@@ -51,17 +59,18 @@ export async function readConfigUsers(
   return checkRestartCount(all, "Add --no-restart, and restart them in steps.") ?? found;
 }
 
-function toConfigChange({ ref, live, after }: Written, restart: Options["restart"]): ConfigChange | null {
+function toConfigChange(written: Written | WrittenEarlier, restart: Options["restart"]): Change | null {
+  const { ref, live, after, ...earlier } = written;
   if (after === null || !["configmaps", "secrets"].includes(resourceName(ref))) return null;
 
   const keys = ["data", "binaryData"].flatMap((part) => changedKeys(at(live, part), at(after, part)));
   const change = { configMap: { ref, object: after }, keys, isRenamed: false, byOwner: [], restart };
-  return keys.length === 0 ? null : { ...change, isCreated: live === null };
+  return keys.length === 0 ? null : { ...change, ...earlier, isCreated: live === null };
 }
 
 async function readNamespace(
   clusters: Clusters,
-  { changes, objects }: { readonly changes: readonly ConfigChange[]; readonly objects: readonly Written[] },
+  { changes, objects }: { readonly changes: readonly Change[]; readonly objects: readonly Written[] },
   { restart, context }: Options,
 ): Promise<ConfigUsers | null | Refusal> {
   const ref = changes[0]?.configMap.ref;
@@ -79,13 +88,19 @@ async function readNamespace(
   }
 
   const owners = afterManifest(listed, objects);
-  const used = changes.map((change) => ({ change, users: findUsers(owners, change) }));
+  const used = changes.map((change) => ({ change, users: findLackingUsers(owners, change) }));
   const users = mergeUsers(used.flatMap((one) => one.users));
   if (users.length === 0) return null;
 
   const planned = await planRestarts({ clusters, cluster }, users, context);
   if (isRefusal(planned)) return withHint([...hintOf(planned), leaveThem], planned);
   return { changes: used.filter((one) => one.users.length > 0).map(({ change }) => change), users, planned };
+}
+
+function findLackingUsers(owners: readonly PodOwner[], { except, ...change }: Change): readonly FoundUser[] {
+  const users = findUsers(owners, change);
+  if (except === undefined) return users;
+  return users.filter(({ ref, effect }) => effect === "restart" && !except.includes(fullName(ref)));
 }
 
 /** The owners as the manifest leaves them, without those whose pods it replaces or deletes. */

@@ -4,8 +4,8 @@ import { draft } from "../../../changes/drafts/change.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Ports } from "../../../core/ports/index.ts";
-import type { Continued, PlannedRelease } from "../../../core/records/applied-release.ts";
-import type { Draft, Goal } from "../../../core/records/plan.ts";
+import type { PlannedRelease, SavedWrite, UnusedConfig } from "../../../core/records/applied-release.ts";
+import type { Draft, Goal, Invocation } from "../../../core/records/plan.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../../kubernetes/live/neighbours.ts";
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
@@ -25,10 +25,13 @@ export interface ApplyFacts {
   readonly applied: Omit<PlannedRelease, "hasUndo">;
   readonly highlights: readonly string[];
   readonly notes: readonly string[];
-  readonly continued?: Continued | undefined;
+  readonly unusedConfig?: readonly UnusedConfig[];
+  /** For the rest of a request: what that has written, and the command as it was first sent. */
+  readonly continued?: { readonly writes: readonly SavedWrite[]; readonly command: Invocation };
 }
 
-export function draftApply({ entries, deleted, applied, highlights, notes, continued }: ApplyFacts): Draft {
+export function draftApply(facts: ApplyFacts): Draft {
+  const { entries, deleted, applied, highlights, notes, continued, unusedConfig = [] } = facts;
   const changed = entries.filter(isChanged);
   const changes = sequenceChanges(changed, deleted);
 
@@ -51,14 +54,19 @@ export function draftApply({ entries, deleted, applied, highlights, notes, conti
     goals: [...verification.goals, ...gone],
     undo,
     applied: { ...applied, hasUndo },
-    risks: [...changed.flatMap(entryRisks), ...incompleteDryRunRisks(changes)],
+    risks: [...changed.flatMap(entryRisks), ...deleted.flatMap(deletionRisks), ...incompleteDryRunRisks(changes)],
     notes: [...notes, ...verification.notes, ...unchanged],
     ...(highlights.length > 0 && { highlights }),
-    ...(continued && { continued }),
+    ...(continued && { decidedAs: continued.command }),
+    ...(unusedConfig.length > 0 && { unusedConfig }),
   });
 }
 
-function entryRisks({ ref, live, prepared }: Entry): readonly RiskFact[] {
+const deletionRisks = ({ ref, object }: Live): readonly RiskFact[] => ownershipFacts(object, fullName(ref), noNeighbours);
+
+function entryRisks({ ref, live, prepared, replaced }: Entry): readonly RiskFact[] {
+  if (replaced !== undefined) return deletionRisks({ ref, object: replaced });
+
   const name = fullName(ref);
   const ownershipRisks = live === null ? [] : ownershipFacts(live, name, prepared?.neighbours ?? noNeighbours);
   if (prepared === undefined) return ownershipRisks;

@@ -2,6 +2,7 @@
 
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Person } from "../../../core/person.ts";
+import type { AppliedReleases } from "../../../core/ports/applied-releases.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Member } from "../../../core/records/applied-release.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
@@ -15,6 +16,8 @@ export interface Entry {
   readonly after: KubeObject | null;
   /** None if it stays as it is. Two for a Job that is replaced. */
   readonly changes: readonly ObjectChange[];
+  /** The finished Job that is deleted first. */
+  readonly replaced?: KubeObject;
   /** Present where the manifest was dry-run as an apply. */
   readonly prepared?: PreparedDocument;
   /** The keys of the objects that must be written before it can be dry-run. */
@@ -30,6 +33,7 @@ export interface Entry {
 export interface EntryContext {
   readonly cluster: Cluster;
   readonly person: Person;
+  readonly mayApply: AppliedReleases["mayApply"];
   readonly options: ApplyOptions;
   /** What the store knows of the file's objects, by their keys. */
   readonly members: ReadonlyMap<string, Member>;

@@ -8,7 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { jobStatus } from "../../../kubernetes/job-status.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
 import { releaseDeletion } from "../releases/deletable.ts";
-import { type ConflictingDocument, prepareDocument } from "./apply-object.ts";
+import { type ConflictingDocument, type PreparedDocument, prepareDocument } from "./apply-object.ts";
 import { type Entry, type EntryContext, toEntry, unchangedEntry } from "./entry.ts";
 import type { FileObject } from "./file-objects.ts";
 import { createByApply, createByPost } from "./new-objects.ts";
@@ -47,10 +47,19 @@ async function planByDryRun(
   if (live === null) return isApplied ? { ...toEntry(prepared), ...jobDigest(object) } : prepared;
   if (status === "running") return isApplied ? toEntry(prepared) : explainRunning(context, object, prepared);
 
-  const mayStay = status === "succeeded" && rerun !== "always";
-  if (mayStay && isApplied && sameJson(specOf(live), specOf(prepared.after)))
-    return { ...notRunAgain(object, live), ...toEntry(prepared) };
-  return replaceJob(context, object, live);
+  const kept = status === "succeeded" && rerun !== "always" ? keepSucceeded(object, live, prepared) : null;
+  return kept ?? replaceJob(context, object, live);
+}
+
+/** Returns null if the file has another spec. A conflict about a label is no reason to run it again. */
+function keepSucceeded(
+  object: FileObject,
+  live: KubeObject,
+  prepared: PreparedDocument | ConflictingDocument | Refusal,
+): Entry | ConflictingDocument | null {
+  if (isRefusal(prepared)) return null;
+  if ("conflicts" in prepared) return prepared.conflicts.some(({ field }) => field.startsWith(".spec")) ? null : prepared;
+  return sameJson(specOf(live), specOf(prepared.after)) ? { ...notRunAgain(object, live), ...toEntry(prepared) } : null;
 }
 
 const specOf = (job: KubeObject | null) => normalizeObject(job ?? {}).spec;
@@ -83,6 +92,7 @@ async function replaceJob(context: EntryContext, object: FileObject, live: KubeO
     live: null,
     after: creation.call.body as KubeObject,
     changes: [releaseDeletion(old), creation],
+    replaced: live,
     needs: [memberKey(object.place)],
     remark: `Job ${old.ref.name} has ${jobStatus(live).kind}. It is deleted with its logs, and runs as the file has it.`,
     ...jobDigest(object),

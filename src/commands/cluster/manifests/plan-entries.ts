@@ -33,8 +33,8 @@ export async function planEntries(context: FileContext, manifest: ParsedManifest
     const hook = readHook(object.content, step);
     if (hook?.kind === "left-out") return { ...leftOut(object.place, hook.events, step), hook };
 
-    const runsEachTime = hook !== null && !context.created.has(memberKey(object.place));
-    const rerun = runsEachTime ? "always" : context.rerun;
+    const ofFile = hook === null ? context.rerun : "always";
+    const rerun = context.created.has(memberKey(object.place)) ? "never" : ofFile;
     const entry = await planEntry({ ...context, rerun }, object, await findMissing(object));
     if (isRefusal(entry) || "conflicts" in entry) return entry;
 

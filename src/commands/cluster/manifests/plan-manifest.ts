@@ -8,6 +8,7 @@ import type { CommandContext } from "../../../core/verbs/context.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
 import { type Absent, deletionCommand, findAbsent, formatAbsent } from "../releases/absent.ts";
 import { chooseRelease } from "../releases/choose.ts";
+import { findConcerned } from "../releases/concerned.ts";
 import { yamlCoercionNotes } from "../rights/read-as.ts";
 import { withApprovedReads } from "./closed-kinds.ts";
 import type { ApplyFacts, ApplyPorts } from "./draft.ts";
@@ -31,7 +32,11 @@ interface PlannedFile {
   readonly notes: readonly string[];
 }
 
-export async function planManifest(ports: ApplyPorts, args: ApplyArgs, context: ManifestContext): Promise<ApplyFacts | Refusal> {
+export async function planManifest(
+  ports: ApplyPorts,
+  args: ApplyArgs,
+  context: ManifestContext,
+): Promise<ApplyFacts | Refusal> {
   if (args.prune && args.release === undefined) return refusePrune();
 
   const file = await planFile(ports, args, context);
@@ -40,7 +45,12 @@ export async function planManifest(ports: ApplyPorts, args: ApplyArgs, context: 
 
   const { stopped, isStep = false } = context;
   const named = stopped?.release.name ?? args.release;
-  const release = await chooseRelease(ports.appliedReleases, entries, { clusterUid, named, known, isUnattended: isStep });
+  const release = await chooseRelease(ports.appliedReleases, entries, {
+    clusterUid,
+    named,
+    known,
+    isUnattended: isStep,
+  });
   if (isRefusal(release)) return release;
   const absent = await findAbsent(ports, cluster, { stored: release.stored, entries });
   if (isRefusal(absent)) return absent;
@@ -50,7 +60,8 @@ export async function planManifest(ports: ApplyPorts, args: ApplyArgs, context: 
   if (!entries.some(isChanged) && deleted.length === 0)
     return refuseUnchanged(cluster, entries, { lines: remarks, absent, release: release.name });
 
-  const { name, members, moves } = release;
+  const { name, members, moves, holders } = release;
+  const concerned = await findConcerned(ports.appliedReleases, cluster, { clusterUid, names: [name, ...holders], entries });
   return {
     entries,
     deleted,
@@ -59,12 +70,13 @@ export async function planManifest(ports: ApplyPorts, args: ApplyArgs, context: 
       name,
       members,
       gone: absent.gone,
+      ...(concerned.length > 0 && { concerned }),
       ...(deleteAbsent !== null && { deleteAbsent }),
       ...(stopped && { continues: stopped.request }),
     },
     highlights: [...listKeptFinalizers(entries).map(({ message }) => message), ...remarks, ...moves],
     notes,
-    continued: stopped && { writes: stopped.writes, noRestart: args.noRestart, hasRestarted: stopped.hasRestarted },
+    unusedConfig: await ports.appliedReleases.unusedConfig({ clusterUid, name }, context),
   };
 }
 
@@ -86,7 +98,8 @@ async function planFile(ports: ApplyPorts, args: ApplyArgs, context: ManifestCon
   const known = new Map((await ports.appliedReleases.find(clusterUid, keys)).map((member) => [member.key, member]));
   const created = (stopped?.writes ?? []).filter(({ operation }) => operation === "create");
   const fileContext: FileContext = {
-    cluster: withApprovedReads(cluster),
+    cluster: withApprovedReads(cluster, ports.appliedReleases),
+    mayApply: ports.appliedReleases.mayApply,
     person,
     options: { conflicts: args.conflicts ?? (args.forceConflicts ? "force" : "ask"), namespace },
     members: known,
@@ -95,7 +108,9 @@ async function planFile(ports: ApplyPorts, args: ApplyArgs, context: ManifestCon
   };
   const entries = await planEntries(fileContext, { manifests, text: args.manifest, documents: objects });
   if (isRefusal(entries)) return entries;
-  return { cluster, clusterUid, entries, known, notes: documents.flatMap(yamlCoercionNotes) };
+  const ofFields = entries.flatMap(({ prepared }) => (prepared === undefined ? [] : fieldRemarks(prepared).notes));
+  const notes = [...documents.flatMap(yamlCoercionNotes), ...cluster.hide(ofFields)];
+  return { cluster, clusterUid, entries, known, notes };
 }
 
 function treatAbsent(release: string, absent: Absent, { prune }: ApplyArgs) {

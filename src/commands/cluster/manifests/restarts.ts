@@ -1,10 +1,9 @@
 // Adds the users of a manifest's changed ConfigMaps and Secrets to its draft: their restarts, risks and lines.
 
-import { sameJson } from "../../../core/json/digest.ts";
-import { at } from "../../../core/json/json.ts";
+import { fullName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { CompletedDraft, DryRunDraft } from "../../../core/ports/owner.ts";
-import type { Continued } from "../../../core/records/applied-release.ts";
+import type { UnusedConfig } from "../../../core/records/applied-release.ts";
 import type { ConfigGoal, ConfigValues } from "../../../core/records/config-users.ts";
 import { type Draft, objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -13,34 +12,38 @@ import type { CommandContext } from "../../../core/verbs/context.ts";
 import { hashValues } from "../../../features/config-maps/model/values.ts";
 import { formatEffects } from "../config/card.ts";
 import { type ConfigChange, toConfigUser } from "../config/users.ts";
-import { type ConfigUsers, readConfigUsers } from "./config-users.ts";
+import { type ConfigUsers, readConfigUsers, type WrittenEarlier } from "./config-users.ts";
 import type { Written } from "./goals.ts";
 
 const maxNamed = 4;
 
 /** The `complete` of a verb that applies a manifest. */
 export async function addRestarts(
-  { draft: { continued, ...draft }, changes, clusters }: DryRunDraft & { readonly clusters: Clusters },
+  { draft: { unusedConfig = [], ...draft }, changes, clusters }: DryRunDraft & { readonly clusters: Clusters },
   { noRestart }: { readonly noRestart?: boolean },
   context: CommandContext,
 ): Promise<CompletedDraft | Refusal> {
   const objects = objectChanges(changes).map(({ object, before, after }) => ({ ref: object, live: before, after }));
-  const restart = noRestart || continued?.noRestart ? "none" : "all";
-  const found = await readConfigUsers(clusters, [...writtenBefore(continued), ...objects], { restart, context });
+  // The rest of a request has the flags of its first part.
+  const restart = noRestart || draft.decidedAs?.args.noRestart !== undefined ? "none" : "all";
+  const earlier = await Promise.all(unusedConfig.map((unused) => withPresentValues(clusters, unused, objects)));
+  const found = await readConfigUsers(clusters, objects, { restart, context, earlier });
   return isRefusal(found) ? found : withRestarts(draft, found);
 }
 
-/** A request that stopped halfway has written configuration, and restarted nobody. What it rolled out needs no restart. */
-function writtenBefore(continued: Continued | undefined): readonly Written[] {
-  if (continued === undefined || continued.hasRestarted) return [];
-
-  return continued.writes.map(({ object, before, after }) => {
-    const rolledOut = !sameJson(at(before, "spec", "template"), at(after, "spec", "template"));
-    return { ref: object, live: before, after: rolledOut ? null : after };
-  });
+/** The restarts wait for the values that the object will have after this plan. */
+async function withPresentValues(
+  clusters: Clusters,
+  { write, except }: UnusedConfig,
+  objects: readonly Written[],
+): Promise<WrittenEarlier> {
+  const planned = objects.find(({ ref }) => fullName(ref) === fullName(write.object));
+  const present = planned === undefined ? await clusters.get(write.object.cluster)?.read(write.object) : planned.after;
+  const after = isRefusal(present) ? write.after : (present ?? null);
+  return { ref: write.object, live: write.before, after, except };
 }
 
-export function withRestarts(draft: Draft, found: readonly ConfigUsers[]): CompletedDraft {
+function withRestarts(draft: Draft, found: readonly ConfigUsers[]): CompletedDraft {
   if (found.length === 0) return { draft, restarts: [] };
 
   const planned = found.map((one) => one.planned);

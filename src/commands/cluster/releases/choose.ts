@@ -14,6 +14,8 @@ export interface ChosenRelease {
   readonly stored: readonly Member[];
   /** The file's objects that belong to it afterwards. */
   readonly members: readonly Member[];
+  /** The releases that have objects of the file now. */
+  readonly holders: readonly string[];
   /** Lines for the card. */
   readonly moves: readonly string[];
 }
@@ -63,10 +65,10 @@ export async function chooseRelease(
   const moves = holders
     .filter(([from]) => from !== name)
     .map(([from, moved]) => `From release ${from} to ${name}: ${formatMembers(moved)}.`);
-  return { name, stored, members, moves };
+  return { name, stored, members, moves, holders: holders.map(([holder]) => holder) };
 }
 
-export const formatMembers = (members: readonly Pick<Member, "kind" | "name">[]): string =>
+const formatMembers = (members: readonly Pick<Member, "kind" | "name">[]): string =>
   formatList(
     members.map(({ kind, name }) => `${kind} ${name}`),
     4,

@@ -36,7 +36,7 @@ export async function planPast(
 
   return args.undo === undefined
     ? planRest(ports, { past, cluster, args }, context)
-    : planWayBack(ports, cluster, past);
+    : planWayBack(ports, { cluster, past }, context);
 }
 
 /** Nothing is restored into another cluster that has taken over the name. */
@@ -51,8 +51,8 @@ async function findCluster({ clusters }: ApplyPorts, past: PastApply): Promise<C
   return refuse("no-such-cluster", `The cluster that ${past.request} changed is no longer configured.`, "");
 }
 
-async function planWayBack(ports: ApplyPorts, cluster: Cluster, past: PastApply): Promise<ApplyFacts | Refusal> {
-  const undo = await planUndo(ports, withApprovedReads(cluster), past);
+async function planWayBack(ports: ApplyPorts, { cluster, past }: Pick<Rest, "cluster" | "past">, context: CommandContext): Promise<ApplyFacts | Refusal> {
+  const undo = await planUndo(ports, withApprovedReads(cluster, ports.appliedReleases), past);
   if (isRefusal(undo)) return undo;
 
   const { entries, deleted } = undo;
@@ -67,8 +67,9 @@ async function planWayBack(ports: ApplyPorts, cluster: Cluster, past: PastApply)
     entries,
     deleted,
     applied: { ...past.release, members, gone: [], undoes: past.request },
-    highlights: [...formatChangedSince(past, undo.changedSince), ...left],
+    highlights: [...formatChangedSince(past, undo.changedSince), ...entries.flatMap(({ remark }) => remark ?? []), ...left],
     notes: [],
+    unusedConfig: await ports.appliedReleases.unusedConfig(past.release, context),
   };
 }
 
@@ -96,9 +97,18 @@ async function planRest(
 
   const first = readArgs(applyParams, past.args, {}) as ApplyArgs | Refusal;
   if (isRefusal(first)) return first;
-  if (first.undo !== undefined) return planPast(ports, { ...first, request: first.undo }, context);
 
   const conflicts = args.conflicts ?? first.conflicts;
   const again = { ...first, cluster: cluster.info.name, conflicts };
-  return planManifest(ports, again, { ...context, stopped: past });
+  const facts =
+    first.undo === undefined
+      ? await planManifest(ports, again, { ...context, stopped: past })
+      : await planPast(ports, { ...first, request: first.undo }, context);
+  if (isRefusal(facts)) return facts;
+
+  // Rules about the flags of the first part hold for its rest.
+  const { manifest: _, ...flags } = past.args;
+  const chosen = { ...(conflicts && { conflicts }), ...(args.noRestart && { noRestart: "" }) };
+  const command = { verb: "apply", args: { ...flags, ...chosen, continue: id } };
+  return { ...facts, continued: { writes: first.undo === undefined ? past.writes : [], command } };
 }

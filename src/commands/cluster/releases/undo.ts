@@ -1,6 +1,7 @@
 // Plans the way back from a request of a release: it restores the fields that were replaced, and deletes what was new.
 
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
+import { sameJson } from "../../../core/json/digest.ts";
 import { mapAt, textAt } from "../../../core/json/json.ts";
 import { fieldManager, type KubeObject, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
 import type { PastApply } from "../../../core/ports/applied-releases.ts";
@@ -87,9 +88,11 @@ async function findWay(cluster: Cluster, write: SavedWrite, movedTo: string | un
 
 function restoreFields({ before, after }: SavedWrite, { ref, object }: Live): Way {
   const present = normalizeObject(object);
-  const restored = mapAt(revert({ before, after, live: present }));
+  const whole = mapAt(revert({ before, after, live: present }));
+  const restored = keepingClaims(present, whole);
+  const why = "fewer pods would delete their claims";
   const body = buildMergePatch(present, restored);
-  if (Object.keys(body).length === 0) return {};
+  if (Object.keys(body).length === 0) return restored === whole ? {} : { kept: { ref, why } };
 
   const change: ObjectChange = {
     kind: "object",
@@ -105,7 +108,19 @@ function restoreFields({ before, after }: SavedWrite, { ref, object }: Live): Wa
     },
     before: present,
   };
-  return { entry: { ref, live: object, after: restored, changes: [change] } };
+  const remark = restored !== whole && { remark: `${ref.kind.kind} ${ref.name} keeps its replicas, as ${why}.` };
+  return { entry: { ref, live: object, after: restored, changes: [change], ...remark } };
+}
+
+/** A StatefulSet may delete the claims of the pods that it gives up. Returns `restored` itself if it gives up none. */
+function keepingClaims(present: KubeObject, restored: KubeObject): KubeObject {
+  const deletesClaims = [present, restored].some(
+    (state) => textAt(state, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled") === "Delete",
+  );
+  const { replicas = 1, ordinals } = mapAt(present, "spec");
+  const { replicas: wanted = 1, ordinals: wantedOrdinals, ...spec } = mapAt(restored, "spec");
+  if (!deletesClaims || (Number(wanted) >= Number(replicas) && sameJson(ordinals, wantedOrdinals))) return restored;
+  return { ...restored, spec: { ...spec, replicas, ...(ordinals && { ordinals }) } };
 }
 
 function createAgain(ref: ObjectRef, { before }: SavedWrite): Way {

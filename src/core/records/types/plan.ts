@@ -12,7 +12,7 @@ import type { RiskFact } from "../../policy/risk.ts";
 import type { Choice } from "../../refusal.ts";
 import type { DatabaseScope } from "../../sql/input.ts";
 import type { PlannedAccess } from "../access.ts";
-import type { Continued, PlannedRelease } from "../applied-release.ts";
+import type { PlannedRelease, UnusedConfig } from "../applied-release.ts";
 import type { PlannedUndo } from "../auto-undo.ts";
 import type { Commit, TriggeredBy } from "../ci.ts";
 import type { ConfigGoal } from "../config-users.ts";
@@ -172,8 +172,8 @@ export interface Draft {
   readonly followUp: Invocation | null;
   /** For `apply`: the release that its objects belong to. */
   readonly applied?: PlannedRelease;
-  /** What the restarts must know of the request that this one continues. A finished plan does not keep it. */
-  readonly continued?: Continued;
+  /** The users of these are restarted too. A finished plan does not keep the list. */
+  readonly unusedConfig?: readonly UnusedConfig[];
   /** A planned start, in ms. A request that is approved earlier waits until then. If it is absent, it starts at once. */
   readonly notBefore?: number;
   /** Temporary access that somebody gains. The beneficiary can never approve it. Absent: none. */
