@@ -23,6 +23,7 @@ export const tiers: Readonly<Record<string, Tier>> = {
     globalSetup: "test/cluster/global.ts",
     concurrency: 1,
     withOwnServers: [
+      "test/apps/apps.real.ts",
       "test/diagnosis/causes.real.ts",
       "test/diagnosis/fixes.real.ts",
       "test/diagnosis/staged.real.ts",
