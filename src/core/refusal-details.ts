@@ -2,6 +2,7 @@
 
 import type { Locator } from "./kube/kube.ts";
 import type { Edits } from "./records/edit.ts";
+import type { PreviewedChange } from "./records/object-change.ts";
 import type { ProofDemands } from "./records/proof-demands.ts";
 
 /**
@@ -81,6 +82,8 @@ export interface ManifestObject {
   readonly object: Locator;
   /** RBAC lacks a right to read or write it. */
   readonly isForbidden: boolean;
+  /** Its write, if that could be planned. */
+  readonly change?: PreviewedChange | undefined;
 }
 
 export interface WrongValue {

@@ -84,6 +84,25 @@ test("kinds that are closed after init", async (t) => {
     assert.doesNotMatch(protectedSecret + role, /--add kind/);
   });
 
+  await t.test("what a rule denies is named beside the closed kinds, and is not offered", async () => {
+    const roleRef = { apiGroup: rbacGroup, kind: "ClusterRole", name: "view" };
+    const answer = await send(
+      object(`${rbacGroup}/v1`, "ClusterRoleBinding", { roleRef }, ""),
+      object("v1", "Namespace", {}, ""),
+      workloadOf("Deployment", "agent", logAgent, "part"),
+      object(`${rbacGroup}/v1`, "RoleBinding", { roleRef }, "part"),
+    );
+    assert.match(answer, /ClusterRoleBinding part: This could reach kube-system/);
+    assert.match(answer, /Deployment agent: A workload may not gain privileges/);
+    assert.equal(printedCommand(answer), `init --add kind rolebindings.${rbacGroup}`);
+  });
+
+  await t.test("a denial for privileges names the workload among the objects of a manifest", async () => {
+    const answer = await send(workloadOf("Deployment", "web", podOf()), workloadOf("Deployment", "agent", logAgent));
+    assert.match(answer, /Deployment agent gains privileges/);
+    assert.doesNotMatch(answer, /web gains/);
+  });
+
   await t.test("doctor names the command for the kinds of an app that the rules lack", async () => {
     const config = folder.readConfig();
     config.policy.rules = config.policy.rules.filter(({ name }) => !/-apply-(secret|namespace)$/.test(name));

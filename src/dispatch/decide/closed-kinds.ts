@@ -2,10 +2,13 @@
 
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { toQuestion } from "../../approvals/policy/question.ts";
+import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { objectPlace } from "../../changes/object-places.ts";
-import { resourceName } from "../../core/kube/kube.ts";
+import { kindTitle, resourceName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
+import type { Match } from "../../core/policy/match.ts";
 import type { Place, Policy } from "../../core/policy/policy.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
@@ -13,6 +16,7 @@ import type { ManifestObject } from "../../core/refusal-details.ts";
 import { formatList } from "../../core/text/format-list.ts";
 import type { Deps } from "../deps.ts";
 import { baseQuestion } from "../plan/question.ts";
+import { riskFields } from "../plan/risk-kinds.ts";
 import type { Invoked } from "../resolve/invoke-again.ts";
 import { type Denial, refuseDenied } from "./denied.ts";
 
@@ -43,8 +47,9 @@ export async function explainClosedKinds(
 
   const policy = deps.policy();
   const base = baseQuestion(invoked, { person, now: deps.clock.now(), dryRun: false });
-  const denialAt = (place: Place): Denial | null => {
-    const decision = decidePolicy(policy, toQuestion({ ...base, beneficiary: null, places: [place], risks: [] }));
+  const denialAt = (place: Place, risks: readonly RiskFact[] = []): Denial | null => {
+    const question = toQuestion({ ...base, beneficiary: null, places: [place], ...riskFields(risks) });
+    const decision = decidePolicy(policy, question);
     return decision.kind === "deny" && ["no-rule", "denied-by-policy"].includes(decision.code) ? decision : null;
   };
   const judged = objects.map((object) => judge(object, { policy, cluster, denialAt }));
@@ -56,8 +61,8 @@ export async function explainClosedKinds(
   }
 
   const kinds = [...new Set(closed.map(({ object }) => resourceName(object)))];
-  const reasonsOf = (some: readonly JudgedObject[]): string[] => some.flatMap(({ denial }) => denial?.reason ?? []);
-  const others = [...new Set([...reasonsOf(judged), otherErrors])].filter((line) => !reasonsOf(closed).includes(line));
+  const isSaid = judged.some(({ denial }) => denial?.reason === otherErrors);
+  const others = [...formatDenied(judged), ...(isSaid ? [] : [otherErrors])];
   const message = `The manifest has kinds that are closed in ${cluster.info.name}: ${formatList(kinds, kinds.length)}.`;
   const words = [...kinds, ...(await namespacesFlag(cluster, closed))];
   if (deps.clusters.all().length > 1) words.push("--clusters", cluster.info.name);
@@ -68,23 +73,38 @@ export async function explainClosedKinds(
   );
 }
 
+/** The admin learns before opening a kind that the manifest would still be denied. */
+function formatDenied(judged: readonly JudgedObject[]): readonly string[] {
+  const denied = judged.flatMap(({ object, denial, isClosed }) =>
+    denial === null || isClosed ? [] : [{ title: `${kindTitle(object.kind)} ${object.name}`, reason: denial.reason }],
+  );
+  return [...Map.groupBy(denied, ({ reason }) => reason)].map(([reason, some]) => {
+    const titles = some.map(({ title }) => title);
+    return `${formatList(titles, 3)}: ${reason}`;
+  });
+}
+
 interface Judge {
   readonly policy: Policy;
   readonly cluster: Cluster;
-  readonly denialAt: (place: Place) => Denial | null;
+  readonly denialAt: (place: Place, risks?: readonly RiskFact[]) => Denial | null;
 }
 
-/** The policy closes a kind if the person may apply a Deployment in its place. A rule that denies the kind is a choice. */
+/** The policy closes a kind if the person may apply a Deployment in its place. A rule about kinds, namespaces or risks is a choice. */
 function judge(entry: ManifestObject, { policy, cluster, denialAt }: Judge): JudgedObject {
   const place = { ...objectPlace({ ...entry.object, uid: "" }), environment: cluster.info.environment, labels: {} };
-  const denial = denialAt(place);
+  const denial = denialAt(place, entry.change && riskFactsOf([entry.change]));
   if (denial === null) return { ...entry, denial, isClosed: entry.isForbidden };
 
   const match = policy.rules.find(({ name }) => name === denial.rule)?.match;
-  const isChoice =
-    match !== undefined && (match.kinds.length > 0 || (match.if !== undefined && /\bkind\b/.test(match.if.expression)));
   const workload = { ...place, kind: "deployment.apps", namespace: place.namespace ?? "default" };
-  return { ...entry, denial, isClosed: !isChoice && denialAt(workload) === null };
+  return { ...entry, denial, isClosed: !(match && isChoice(match)) && denialAt(workload) === null };
+}
+
+/** A rule about namespaces also holds for a ClusterRoleBinding, and for a Namespace of such a name. */
+function isChoice(match: Match): boolean {
+  const lists = [match.kinds, match.namespaces, match.risks, match.newRisks ?? []];
+  return lists.some((list) => list.length > 0) || /\bkind\b/.test(match.if?.expression ?? "");
 }
 
 /** The narrowest rights are bound in the objects' namespaces, which must exist for that. */

@@ -13,6 +13,7 @@ import { explainClosedKinds } from "../decide/closed-kinds.ts";
 import { policyWithFreezes } from "../decide/decide-now.ts";
 import { lacksUndo, unmetUndoRule } from "../decide/demanded-undo.ts";
 import type { Denial } from "../decide/denied.ts";
+import { withDeniedRisks } from "../decide/denied-risks.ts";
 import { originOfCommand, withIncidents } from "../decide/with-incidents.ts";
 import type { Deps } from "../deps.ts";
 import { refuseDeniedCommand } from "../handle-read.ts";
@@ -137,13 +138,15 @@ async function explainDenial(commandDeps: CommandDeps, planned: Planned, denial:
 
   const objects = objectChanges(plan.changes)
     .filter(({ operation, isHidden }) => operation !== "delete" && isHidden !== true)
-    .map(({ object }) => ({ object, isForbidden: false }));
+    .map((change) => ({ object: change.object, isForbidden: false, change }));
   const manifest = { invoked, person: command.person, code: denial.code, objects, otherErrors: denial.reason };
   const closed = await explainClosedKinds(commandDeps.deps, manifest);
   if (closed !== null) return closed;
 
   // The title is a part of the dry run, which this person may not see.
-  const refusal = refuseDeniedCommand(commandDeps, command, denial, dryRun ? undefined : plan.title);
+  const refusal = dryRun
+    ? refuseDeniedCommand(commandDeps, command, denial)
+    : refuseDeniedCommand(commandDeps, command, withDeniedRisks(commandDeps.deps.policy(), denial, plan), plan.title);
   return withDenialAdvice(commandDeps, refusal, { invoked, plan, commandContext, digestKey, dryRun, reason });
 }
 

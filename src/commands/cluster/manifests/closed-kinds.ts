@@ -50,11 +50,17 @@ export async function withManifestObjects(refusal: Refusal, manifest: Manifest):
     const isClosed = lacksRight(prepared, object.kind.resource);
     if (isRefusal(prepared) && !isClosed) others.push({ document, refusal: prepared });
     const isUnchanged = "changes" in prepared && !isChanged(prepared);
-    if (!isUnchanged) objects.push({ object, isForbidden: isClosed });
+    if (!isUnchanged) objects.push({ object, isForbidden: isClosed, change: writeOf(prepared) });
   }
 
   const otherErrors = others.length === 0 ? "" : (await manifest.combine(others)).message;
   return withDetail({ kind: "manifest-objects", objects, otherErrors }, refusal);
+}
+
+function writeOf(prepared: Attempt["prepared"]): ManifestObject["change"] {
+  if (!("changes" in prepared)) return undefined;
+  const change = prepared.changes.at(-1);
+  return change && { ...change, after: prepared.after };
 }
 
 /** An admission plugin's refusal names no right. */
