@@ -80,6 +80,15 @@ test("a title names every namespace", async () => {
   );
 });
 
+test("a title names a new namespace once", async () => {
+  const namespace = "apiVersion: v1\nkind: Namespace\nmetadata: {name: till}\n";
+  const documents = ["a", "b", "c"].map((name) => settings(name, "one").replace("shop", "till"));
+  assert.equal(
+    planned(await bench.plan("apply", [namespace, ...documents].join("---\n"))).title,
+    "Apply Namespace till, ConfigMap a, ConfigMap b and 1 more in till on production",
+  );
+});
+
 test("new objects are created, those that are already so are left alone, and the card says how many", async () => {
   bench.sample.objects.put({
     apiVersion: "v1",

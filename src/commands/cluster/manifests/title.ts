@@ -1,7 +1,7 @@
 // Writes the title of an `apply`: its first objects, and every namespace that it writes to.
 
 import { kindTitle, type ObjectRef } from "../../../core/kube/kube.ts";
-import type { PlannedRelease } from "../../../core/records/applied-release.ts";
+import { isOfKind, type PlannedRelease } from "../../../core/records/applied-release.ts";
 import { capitalize } from "../../../core/text/capitalize.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -35,10 +35,12 @@ function formatObjects(objects: readonly ObjectRef[]): string {
   const named = objects.slice(0, maxObjects);
   const more = objects.length > maxObjects ? ` and ${objects.length - maxObjects} more` : "";
 
-  const namespaces = new Set(objects.map(({ namespace }) => namespace));
-  if (namespaces.size === 1) return `${named.map(formatObject).join(", ")}${more}${formatPlace(named[0])}`;
+  // A Namespace beside its own objects is no second place.
+  const namespaces = new Set(objects.map((one) => (isOfKind(one, "namespaces") ? one.name : one.namespace)));
+  const place = formatPlace(objects.find(({ namespace }) => namespace !== null));
+  if (namespaces.size === 1) return `${named.map(formatObject).join(", ")}${more}${place}`;
 
-  const further = [...namespaces]
+  const further = [...new Set(objects.map(({ namespace }) => namespace))]
     .filter((namespace) => namespace !== null)
     .filter((namespace) => !named.some((object) => object.namespace === namespace));
   const also = further.length === 0 ? "" : ` (also in ${formatList(further, maxNamespaces)})`;
