@@ -41,7 +41,8 @@ export async function send(
   if (cluster === null)
     return { kind: "stopped", outcome: "failed", message: `Cluster ${change.object.cluster} is no longer configured.` };
 
-  const leaseUntil = held.execution?.leaseUntil ?? 0;
+  let leaseUntil = held.execution?.leaseUntil ?? 0;
+  const fitsInLease = (): boolean => deps.clock.now() + writeDeadlineMs <= leaseUntil;
   const unstablePaths = clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [];
   const result = await writeChange({
     cluster,
@@ -51,8 +52,12 @@ export async function send(
     unstablePaths,
     mayBeGone: change.operation === "delete" && (request.invocation.args.others ?? request.plan.applied) !== undefined,
     checkBeforeSend: async () => {
+      // A slow read must not end the request: nobody can tell afterwards that a creation was never sent.
+      const renewed = fitsInLease() ? null : await transition(deps, request.id, heartbeat);
+      if (renewed !== null && !isRefusal(renewed)) leaseUntil = renewed.execution?.leaseUntil ?? 0;
+
       const refusal = await checkNotStopped(deps, held);
-      return refusal ?? (deps.clock.now() + writeDeadlineMs <= leaseUntil ? null : "late");
+      return refusal ?? (fitsInLease() ? null : "late");
     },
   });
 

@@ -101,6 +101,15 @@ test("nothing is sent under a lease that ended while the object was read", async
   assert.deepEqual(at.steps, ["intended"]);
 });
 
+test("a lease that has nearly ended while the object was read is renewed, and the call is sent", async () => {
+  const slowly = (at: Stage): void => {
+    at.now = at.leaseUntil - 1;
+  };
+  const at = new Stage({ changes: [creation], reads: [meanwhile(slowly, null)], writes: [written] });
+  assert.equal(summaryOf(await at.apply()), "all-written");
+  assert.deepEqual(at.sent, ["POST"]);
+});
+
 test("a change in a cluster that is no longer configured fails", async () => {
   const at = new Stage({ cluster: null });
   assert.equal(summaryOf(await at.apply()), "failed: Cluster production is no longer configured.");
