@@ -14,17 +14,17 @@ const otherFiles: readonly OtherFile[] = [
       textAt(document, "apiVersion").startsWith("kustomize.config.k8s.io/") ||
       (hasNoKind(document) && [...listAt(document, "resources"), ...listAt(document, "bases")].length > 0),
     message: "is a kustomization.yaml, not a manifest",
-    hint: "Use its output: kubectl kustomize DIR | countersign risk -f -",
+    hint: "Use its output: kubectl kustomize DIR",
   },
   {
     is: (document) => /^v[12]$/.test(textAt(document, "apiVersion")) && hasNoKind(document) && "version" in document,
     message: "is the Chart.yaml of a Helm chart, not a manifest",
-    hint: "Use the chart's output: helm template NAME CHART | countersign risk -f -",
+    hint: "Use the chart's output: helm template NAME CHART",
   },
   {
     is: (document) => hasNoKind(document) && Object.values<Json>(mapAt(document, "services")).some(isComposeService),
     message: "is a Docker Compose file, not a manifest",
-    hint: "Use its output: kompose convert --stdout -f FILE | countersign risk -f -",
+    hint: "Use its output: kompose convert --stdout -f FILE",
   },
   {
     is: (document) => textAt(document, "kind") === "Config" && at(document, "clusters") !== undefined,

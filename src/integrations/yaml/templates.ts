@@ -2,8 +2,7 @@
 import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
-const renderHint = (command: string): string =>
-  `Render it first and use the output: ${command} | countersign risk -f -`;
+const renderHint = (command: string): string => `Render it first and use the output: ${command}`;
 
 const languages: readonly (readonly [string, RegExp, string])[] = [
   // Go templates begin with a dot, a variable or a function. Jinja's begin with a name.

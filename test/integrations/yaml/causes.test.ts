@@ -41,17 +41,13 @@ const cases: readonly (readonly [string, string, RegExp])[] = [
   [
     "a value of Helm",
     `${head}data:\n  a: {{ .Values.a }}\n`,
-    /^Line 6 .*placeholder of Helm: .*helm template .*\| countersign risk -f -/,
+    /^Line 6 .*placeholder of Helm: .*helm template NAME CHART$/,
   ],
   ["a block of Helm", `${head}{{- if .Values.a }}\ndata: {}\n{{- end }}\n`, /^Line 5 .*placeholder of Helm/],
   ["a quoted value of Helm", head.replace("name: a", 'name: "{{ .Release.Name }}"'), /placeholder of Helm/],
   ["Jinja", `${head}{% if a %}\ndata: {}\n{% endif %}\n`, /^Line 5 .*placeholder of Jinja/],
   ["envsubst", `apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec: {hostNetwork: "\${ON}"}\n`, /\$\{ON\}.*envsubst/],
-  [
-    "a Kustomization",
-    "resources:\n- deployment.yaml\n",
-    /is a kustomization\.yaml.*kubectl kustomize DIR \| countersign risk -f -/,
-  ],
+  ["a Kustomization", "resources:\n- deployment.yaml\n", /is a kustomization\.yaml.*kubectl kustomize DIR$/],
   [
     "one with its kind",
     "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n",
