@@ -3,6 +3,7 @@
 import { isEviction, kindTitle } from "../../core/kube/kube.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { secretCertainty } from "../../core/secrets/secret-names.ts";
 import { operationLabel } from "../format.ts";
 import { displayedObject } from "../hidden-change.ts";
 
@@ -24,11 +25,16 @@ export function groupedCode(objects: readonly PreviewedChange[]): Piece {
       (change) => `${operationLabel(change)} ${kindTitle(change.object.kind)}`,
     );
     return [...groups].map(
-      ([label, changes]) => `${label.replace(/^. \w+/, `$& ${changes.length}`)}: ${formatNames(changes)}`,
+      ([label, changes]) =>
+        `${label.replace(/^. \w+/, `$& ${changes.length}`)}${afterKind(label)}: ${formatNames(changes)}`,
     );
   });
   return { kind: "code", text: lines.join("\n") };
 }
+
+/** A name right after “Secret:” would be taken for a secret's value, and redacted. */
+const afterKind = (label: string): string =>
+  secretCertainty(label.split(" ").at(-1) ?? "") === "never" ? "" : " objects";
 
 function formatNames(changes: readonly PreviewedChange[]): string {
   // The approver of a drain decides about its pods, so more of them are named.
