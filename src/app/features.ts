@@ -18,7 +18,6 @@ import { incidentsFeature } from "../features/incidents/index.ts";
 import { passkeysFeature } from "../features/passkeys/index.ts";
 import { promotionFeature } from "../features/promotion/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
-import { requestUndosFeature } from "../features/request-undos/index.ts";
 import { rollbackRoutesFeature } from "../features/rollback-routes/index.ts";
 import { runbooksFeature } from "../features/runbooks/index.ts";
 import { shellsFeature } from "../features/shells/index.ts";
@@ -53,7 +52,6 @@ export const features: readonly Feature[] = [
   configMapsFeature,
   execFeature,
   databasesFeature,
-  requestUndosFeature,
   shortCommandsFeature,
   workloadFreezesFeature,
   rollbackRoutesFeature,

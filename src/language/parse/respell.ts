@@ -1,4 +1,5 @@
-// Rewrites commands such as `get operator` to the verb of an outside system, if that system is configured.
+// Rewrites commands such as `get operator` to the verb of an outside system, if that system is configured,
+// and `undo REQUEST` to the verb that takes it back.
 
 import { pluginOfVerb } from "../../core/config/plugins.ts";
 import type { CommandInput } from "../../core/ports/surface.ts";
@@ -7,8 +8,9 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { Parsed, Verbs } from "../../dispatch/resolve/parsed.ts";
 import { parse } from "./parse.ts";
+import { spellUndo } from "./undo-of-request.ts";
 
-type RespellDeps = Pick<Deps, "verbs" | "systems" | "manifests">;
+type RespellDeps = Pick<Deps, "verbs" | "systems" | "manifests" | "store">;
 
 /** The result is as if the verb's own name had been typed. `kubectl get operators` still means Kubernetes objects. */
 export async function respell(
@@ -16,16 +18,20 @@ export async function respell(
   input: CommandInput,
   parsed: Parsed | Refusal,
 ): Promise<{ readonly input: CommandInput; readonly parsed: Parsed | Refusal }> {
-  const isUnknown = isRefusal(parsed) && parsed.code === "no-such-verb";
-  const text =
-    isUnknown || /^[\s`]*(\/[\w-]+\s+)?(get|describe|apply)\b/i.test(input.text)
-      ? await findMeantVerb(deps, input)
-      : null;
+  const text = await findSpelling(deps, input, parsed);
   return text === null ? { input, parsed } : { input: { ...input, text }, parsed: parse(text, deps.verbs) };
 }
 
+function findSpelling(deps: RespellDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<string | null> | null {
+  if (!isRefusal(parsed) && ["undo", "rollback"].includes(parsed.action.name)) return spellUndo(deps, input, parsed);
+
+  const isUnknown = isRefusal(parsed) && parsed.code === "no-such-verb";
+  const mayBeOfSystem = isUnknown || /^[\s`]*(\/[\w-]+\s+)?(get|describe|apply)\b/i.test(input.text);
+  return mayBeOfSystem ? findMeantVerb(deps, input) : null;
+}
+
 /** The same for a command that comes without a manifest; null where it has no other spelling. */
-export function findSystemSpelling({ verbs, systems }: Omit<RespellDeps, "manifests">, text: string): string | null {
+export function findSystemSpelling({ verbs, systems }: Pick<Deps, "verbs" | "systems">, text: string): string | null {
   return respellByWords(
     offeredVerbs(verbs, (system) => systems.instances(system).length > 0),
     text,

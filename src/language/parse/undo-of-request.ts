@@ -1,0 +1,34 @@
+// Reads `undo REQUEST` as the command that takes that request back, so that the policy decides it as that command.
+
+import { parseRequestId } from "../../core/ids.ts";
+import type { CommandInput } from "../../core/ports/surface.ts";
+import type { Request } from "../../core/records/request.ts";
+import { sqlVerb } from "../../core/records/sql.ts";
+import { findSqlWrite } from "../../core/sql/write.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { Parsed } from "../../dispatch/resolve/parsed.ts";
+
+const undoOfRequest = /\b(?:undo|rollback)\s+`?(r-\w+)`?(?=\s|$)/i;
+
+/** Returns null if the line names no request that has such a command. */
+export async function spellUndo(
+  { store }: Pick<Deps, "store">,
+  { text, origin }: CommandInput,
+  parsed: Parsed,
+): Promise<string | null> {
+  const [, typed] = undoOfRequest.exec(text) ?? [];
+  const id = typed !== undefined && typed === parsed.typed.target ? parseRequestId(typed) : null;
+  if (id === null) return null;
+
+  const request = await store.requests.get(id);
+  const privateTo = (await store.incidents.privateIncidentsFor([id])).get(id);
+  const isVisible = privateTo === undefined || privateTo === (await store.incidents.inChannel(origin.channelId))?.id;
+  const command = request !== null && isVisible ? findUndoCommand(request) : null;
+  return command === null ? null : text.replace(undoOfRequest, command);
+}
+
+function findUndoCommand({ id, invocation, plan }: Request): string | null {
+  if (invocation.verb === "apply") return `apply --undo ${id}`;
+  const sql = findSqlWrite(plan.changes);
+  return sql === null ? null : `${sqlVerb} ${sql.database} --undo ${id}`;
+}
