@@ -92,6 +92,13 @@ export function startOps(testEnv: AgentTestEnv, words: Words, settings: OpsSetti
 
 export const requestOf = async (ops: RunningOps): Promise<string> => requestIn(await ops.shows(/r-\w{7}: /));
 
+/** Returns the words of the command that is printed under this label. */
+export function offeredIn(output: string, label: string): string {
+  const words = new RegExp(`^${label}: \`countersign ops (.+)\`$`, "m").exec(output)?.[1];
+  if (words === undefined) throw new Error(`there is no “${label}” in:\n${output}`);
+  return words;
+}
+
 /** Ben approves its request. */
 export async function runApproved(testEnv: AgentTestEnv, words: Words, settings?: OpsSettings): Promise<OpsResult> {
   const ops = startOps(testEnv, words, settings);

@@ -62,7 +62,7 @@ export function planOutcome(plans: readonly TerminalPlan[], last: TerminalPlan):
 
   const message = last.namesState ? `${id} ${says}` : `${id} ${state}: ${says}`;
   // A newer bot may have a state that this program does not know.
-  return { kind: endings[state] ?? "unknown", message, plans };
+  return { kind: endings[state] ?? "unknown", message, hint: last.hint ?? "", plans };
 }
 
 /** Every field is always there. */

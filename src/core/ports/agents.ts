@@ -8,7 +8,7 @@ import type { Message } from "../messages/message.ts";
 import type { Subject } from "../person.ts";
 import type { Agent } from "../records/agent.ts";
 import type { RequestState } from "../records/request-states.ts";
-import type { Refusal } from "../refusal.ts";
+import type { Choice, Refusal } from "../refusal.ts";
 
 /** The claims of a validated access token. */
 export interface Bearer {
@@ -78,6 +78,8 @@ export interface PlanView {
   readonly canApprove: readonly string[];
   readonly votes: readonly { readonly name: string; readonly choice: string; readonly reason: string | null }[];
   readonly steps: readonly { readonly object: string; readonly state: string; readonly says: string }[];
+  /** What its card offers after its end, such as the undo. */
+  readonly nextCommands?: readonly Choice[];
   readonly timesProposed: number;
   readonly createdAt: number;
   readonly expiresAt: number;

@@ -33,7 +33,9 @@ export interface TerminalMethods {
   readonly "countersign/withdraw": { readonly id: string; readonly reason: string | null };
 }
 
-export interface TerminalPlan extends Omit<PlanView, "agent" | "plainSays"> {
+export interface TerminalPlan extends Omit<PlanView, "agent" | "plainSays" | "nextCommands"> {
+  /** What may follow its end, with one command on each line. */
+  readonly hint?: string;
   /** Its page in the browser, or null if the web page is off. */
   readonly page: string | null;
 }

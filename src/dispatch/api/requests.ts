@@ -7,6 +7,7 @@ export { findDeploymentRequest } from "../request/deployments.ts";
 export { storeWithCard } from "../request/direct-cards.ts";
 export { buildCard } from "../request/messages.ts";
 export type { NewRequest } from "../request/new-request.ts";
+export { nextCommands } from "../request/next-commands.ts";
 export { findByIdempotencyKey } from "../request/proposals.ts";
 export { isErased } from "../request/repeated-command.ts";
 export { storeStep, writeEffects } from "../request/store-step.ts";

@@ -69,7 +69,7 @@ function withName({ goal, outcome }: Watched): GoalOutcome {
 
 /** What is not verified, and who was restarted, is never just counted. */
 function sayReached(reached: readonly Watched[]): readonly GoalOutcome[] {
-  if (reached.length === 1) return reached.map(({ outcome }) => outcome);
+  if (reached.length === 1) return reached.map((one) => (one.goal.kind === "gone" ? withName(one) : one.outcome));
 
   const isUnverified = ({ outcome }: Watched): boolean =>
     outcome.kind === "reached" && outcome.facts?.isUnverified === true;

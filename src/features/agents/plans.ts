@@ -18,7 +18,9 @@ import {
   isOver,
   namesState,
   type Request,
+  type StepRecord,
   stateDetail,
+  writtenAsApproved,
 } from "../../core/records/request.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -26,7 +28,7 @@ import { credentialKinds, credentialRefusal } from "../../core/secrets/credentia
 import { verdictTextFor } from "../../dispatch/api/history.ts";
 import { findMissingApprovals } from "../../dispatch/api/people.ts";
 import { currentHaltText } from "../../dispatch/api/policy.ts";
-import { transition } from "../../dispatch/api/requests.ts";
+import { nextCommands, transition } from "../../dispatch/api/requests.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 
 const maxWaitMs = 30_000;
@@ -141,10 +143,18 @@ async function buildPlanView({ deps }: CommandDeps, person: Person, { request, a
     needs: missing,
     canApprove: eligible.map(({ name }) => name),
     votes: activeVotes(request).map(({ voter, choice, reason }) => ({ name: voter.name, choice, reason })),
-    steps: request.execution?.steps.map(({ object, state, says }) => ({ object, state, says })) ?? [],
+    steps: request.execution?.steps.map((step) => toStepView(request, step)) ?? [],
+    nextCommands: nextCommands(deps, request),
     timesProposed: request.proposed?.count ?? 1,
     link: deps.linkTo(request.card, request.id),
   };
+}
+
+/** A Job that is replaced has two steps, which must not read the same. */
+function toStepView({ plan }: Request, { index, object, state, says }: StepRecord): PlanView["steps"][number] {
+  const change = plan.changes[index];
+  const isDeletion = change?.kind === "object" && change.operation === "delete" && says === writtenAsApproved;
+  return { object, state, says: isDeletion ? "Its deletion was accepted." : says };
 }
 
 /** It waits to start, or only repeats its last step. A hold, or a wait during a step, says more. */

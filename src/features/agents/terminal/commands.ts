@@ -11,6 +11,7 @@ import { findLeadingVerb, withEscapedValues } from "../../../language/parse/esca
 import { parse } from "../../../language/parse/parse.ts";
 import { plainText, tokenize } from "../../../language/parse/tokens.ts";
 import { splitVerbatim } from "../../../language/parse/verbatim/split.ts";
+import { withoutEntities } from "./words.ts";
 
 export type Spelling = Pick<Deps, "verbs" | "config">;
 
@@ -27,6 +28,10 @@ export function spellCommand({ verbs, config }: Spelling, command: string): stri
   const quoted = words.map((word) => (word === "because" ? word : formatShellWord(word, 1)));
   return `\`countersign ops ${quoted.join(" ")}\``;
 }
+
+/** Spells a button. Every request from a terminal shows its dry run, and the flag would be refused. */
+export const formatOffer = (deps: Spelling, label: string, command: string): string =>
+  `${label}: ${spellCommand(deps, withoutEntities(command).replace(/ --dry-run$/, ""))}`;
 
 function worksInTerminal(command: string, verbs: Verbs): boolean {
   const [first, ...topic] = command.split(" ");

@@ -7,7 +7,7 @@ import { redact } from "../../../core/secrets/secrets.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { getAgentPlan, withdraw } from "../plans.ts";
 import { keyName } from "../propose.ts";
-import { forTerminal } from "./commands.ts";
+import { formatOffer, forTerminal } from "./commands.ts";
 import type { Session } from "./session.ts";
 
 /** Below the 30 seconds after which many proxies end a call. */
@@ -49,7 +49,7 @@ export async function withdrawPlan(
   return isRefusal(plan) ? plan : planAnswer(commandDeps.deps, plan);
 }
 
-function planAnswer(deps: Deps, { agent: _, plainSays, ...view }: PlanView): PlanAnswer {
+function planAnswer(deps: Deps, { agent: _, plainSays, nextCommands = [], ...view }: PlanView): PlanAnswer {
   const { web } = deps.config;
   const sentence = (text: string): string => forTerminal(deps, redact(text));
   const plan = {
@@ -61,6 +61,7 @@ function planAnswer(deps: Deps, { agent: _, plainSays, ...view }: PlanView): Pla
     risks: view.risks.map((risk) => ({ ...risk, says: redact(risk.says) })),
     votes: view.votes.map((vote) => ({ ...vote, reason: vote.reason && redact(vote.reason) })),
     steps: view.steps.map((step) => ({ ...step, says: sentence(step.says) })),
+    hint: nextCommands.map(({ label, command }) => formatOffer(deps, label, redact(command))).join("\n"),
     page: web === null ? null : `${web.baseUrl}/web/requests/${view.id}`,
   };
   return { kind: "plan", plan, isJoined: false, notes: [] };

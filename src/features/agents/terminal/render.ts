@@ -9,8 +9,7 @@ import { redact } from "../../../core/secrets/secrets.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { alignColumns } from "../../../kubernetes/print/columns.ts";
 import { iconWord, isCommand, plotText } from "../mcp/render.ts";
-import { forTerminal, type Spelling, spellCommand } from "./commands.ts";
-import { withoutEntities } from "./words.ts";
+import { formatOffer, forTerminal, type Spelling } from "./commands.ts";
 
 interface Rendered {
   readonly text: string;
@@ -48,9 +47,6 @@ function toPieces(part: Part): readonly Piece[] {
 
 function pieceLines(deps: Spelling, piece: Piece): readonly string[] {
   const line = (text: Text, icon?: Icon): string => iconWord(icon) + sentenceText(deps, text);
-  // Every request shows its dry run, and the flag would be refused.
-  const offer = (label: string, command: string): string =>
-    `${label}: ${spellCommand(deps, withoutEntities(command).replace(/ --dry-run$/, ""))}`;
 
   switch (piece.kind) {
     case "heading":
@@ -85,9 +81,9 @@ function pieceLines(deps: Spelling, piece: Piece): readonly string[] {
     case "buttons":
       return allButtons(piece)
         .filter(isCommand)
-        .map(({ label, value }) => offer(label, value));
+        .map(({ label, value }) => formatOffer(deps, label, value));
     case "menu":
-      return piece.choices.map(({ label, command }) => offer(label, command));
+      return piece.choices.map(({ label, command }) => formatOffer(deps, label, command));
     case "line":
       return [""];
     default:
