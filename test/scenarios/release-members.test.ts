@@ -73,7 +73,7 @@ test("Guarantee (execution): --prune deletes nothing before the rollout has succ
   assert.match((await run("rollback shop/back")).end, /Done and verified/);
 
   const end = await cardSaying(testEnv, card, /superseded/i);
-  assert.match(end, /1 written \(Deployment back\), 1 not sent \(the deletion of ConfigMap back-v1\)/);
+  assert.match(end, /1 written \(Deployment back\), 1 not sent \(deletion of ConfigMap back-v1\)/);
   await testEnv.idle();
   assert.deepEqual(
     env.writes(idOf(card)).filter((write) => write.startsWith("DELETE")),

@@ -2,7 +2,7 @@
 
 import { kindTitle } from "../kube/kube.ts";
 import { formatList } from "../text/format-list.ts";
-import type { PreviewedChange } from "./object-change.ts";
+import type { ObjectChange } from "./object-change.ts";
 import { objectChanges } from "./plan.ts";
 import type { Plan } from "./types/plan.ts";
 import type { Request, StepRecord } from "./types/request.ts";
@@ -26,10 +26,12 @@ export function isBetweenWrites({ state, plan, execution }: Request): boolean {
   return execution.steps.every(hasLanded) && waitsBefore(plan, execution.steps.length);
 }
 
-/** Whether a request of a release has written some of its changes, and not all. */
+/** Whether a request of a release has written some of its changes, or may have, and not all. */
 export function isPartlyWritten({ plan, execution }: Request): boolean {
-  const written = execution?.steps.filter(hasLanded).length ?? 0;
-  return plan.applied !== undefined && written > 0 && written < plan.changes.length;
+  if (plan.applied === undefined || plan.changes.length < 2) return false;
+  const steps = execution?.steps ?? [];
+  const mayHaveWritten = steps.some((step) => hasLanded(step) || toOutcome(step.state) === "unknown");
+  return mayHaveWritten && steps.filter(hasLanded).length < plan.changes.length;
 }
 
 /** Adds what was and wasn't written to the reason why a request has stopped. */
@@ -39,14 +41,15 @@ export function withWrittenObjects(request: Request, reason: string): string {
   const states = new Map(request.execution?.steps.map((step) => [step.index, step.state]));
   const groups = Map.groupBy(objectChanges(request.plan.changes), (_, index) => toOutcome(states.get(index)));
   const counts = outcomes.flatMap((outcome) => {
-    const names = (groups.get(outcome) ?? []).map(formatWrite);
+    const names = (groups.get(outcome) ?? []).map(formatChange);
     return names.length === 0 ? [] : [`${names.length} ${outcome} (${formatList(names, maxNamed)})`];
   });
   return `${reason.trim().replace(/[\w)]$/, "$&.")} ${counts.join(", ")}.`;
 }
 
-const formatWrite = ({ object, operation }: PreviewedChange): string =>
-  `${operation === "delete" ? "the deletion of " : ""}${kindTitle(object.kind)} ${object.name}`;
+/** A Job that is replaced has two changes. */
+const formatChange = ({ object, operation }: ObjectChange): string =>
+  `${operation === "delete" ? "deletion of " : ""}${kindTitle(object.kind)} ${object.name}`;
 
 const outcomes = ["written", "failed", "unknown", "not sent"] as const;
 
