@@ -9,7 +9,7 @@ import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { printedRights } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { type BotEnv, startBotEnv } from "../support/test-env.ts";
+import { type BotEnv, type BotEnvOptions, startBotEnv } from "../support/test-env.ts";
 
 /** Waits until `check` no longer throws. Many checks start kubectl, so it tries only once a second. */
 export function eventually(what: string, check: () => unknown) {
@@ -21,20 +21,24 @@ export function apply(cluster: TestCluster, items: readonly object[]): Promise<s
   return output(cluster.kubectlWithInput("admin", list, "apply", "-f", "-"));
 }
 
+/** Creates the account `default/bot`, and a folder with its kubeconfig. */
+export async function createBotAccount(cluster: TestCluster): Promise<BotEnvOptions> {
+  await apply(cluster, [{ apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "bot", namespace: "default" } }]);
+  const token = (await output(cluster.kubectl("admin", "-n", "default", "create", "token", "bot"))).trim();
+  const directory = mkdtempSync(join(tmpdir(), "countersign-node-"));
+  const kubeconfig = join(directory, "kubeconfig");
+  writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"), { mode: 0o600 });
+  return { directory, kubeconfig, context: "bot" };
+}
+
 /** `edit` gets the text of the demo's configuration. */
 export async function startBotOnNode(
   t: TestContext,
   cluster: TestCluster,
   edit: (config: string) => string,
 ): Promise<BotEnv> {
-  const create = (what: string) => output(cluster.kubectl("admin", "-n", "default", "create", what, "bot"));
-  await create("serviceaccount");
-  const token = (await create("token")).trim();
-  const directory = mkdtempSync(join(tmpdir(), "countersign-node-"));
-  const kubeconfig = join(directory, "kubeconfig");
-  writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"), { mode: 0o600 });
   const config = (text: string) => `${edit(text)}limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n`;
-  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
+  const place = await startBotEnv(t, { ...(await createBotAccount(cluster)), config });
   t.after(() => cluster.stop());
   await apply(cluster, await printedRights(["--config", place.configFile, "--bot", "default/bot"]));
   await place.startBot({ pace: noRateLimit, minUptimeMs: defaultMinUptimeMs });

@@ -94,13 +94,29 @@ export async function startAgentTestEnv(t: Teardown, options: AgentTestEnvOption
   await link(testEnv, { issuer: idp.issuer, who: users.filter((user) => !unlinked.includes(user)) });
   await options.seed?.(testEnv);
   await testEnv.startBot(bot);
+  return {
+    ...testEnv,
+    ...tokenSigner(idp, addresses),
+    idp,
+    async reconfigure(change) {
+      await testEnv.stopBot();
+      writeFileSync(testEnv.configFile, change(readFileSync(testEnv.configFile, "utf8")));
+      const changed = readConfig(testEnv.configFile);
+      writeFileSync(acceptFile(changed), `${acceptLine(changed.policy.digest)}\n`);
+      await testEnv.startBot(bot);
+    },
+  };
+}
+
+export function tokenSigner(
+  idp: LocalIdp,
+  addresses: SignInAddresses,
+): Pick<AgentTestEnv, "baseUrl" | "mcpUrl" | "tokenFor"> {
   const baseUrl = originOf(addresses.botPort);
   const mcpUrl = `${baseUrl}/mcp`;
   return {
-    ...testEnv,
     baseUrl,
     mcpUrl,
-    idp,
     tokenFor(user, { client = "test-agent", scopes = agentScopes, claims = {} } = {}) {
       const iat = Math.floor(Date.now() / 1000);
       const who = { iss: idp.issuer, sub: personOf(user).subject, client_id: client };
@@ -108,13 +124,6 @@ export async function startAgentTestEnv(t: Teardown, options: AgentTestEnvOption
         { ...who, aud: mcpUrl, scope: scopes.join(" "), iat, exp: iat + 30 * 86_400, ...claims },
         "at+jwt",
       );
-    },
-    async reconfigure(change) {
-      await testEnv.stopBot();
-      writeFileSync(testEnv.configFile, change(readFileSync(testEnv.configFile, "utf8")));
-      const changed = readConfig(testEnv.configFile);
-      writeFileSync(acceptFile(changed), `${acceptLine(changed.policy.digest)}\n`);
-      await testEnv.startBot(bot);
     },
   };
 }

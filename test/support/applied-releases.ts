@@ -20,7 +20,7 @@ export const [nextImage, crashingImage, missingImage] = ["v2", "crashes", "missi
 );
 
 /** As `init` opens them. */
-const rbac = [
+export const rbacFlags = [
   ...["--kinds", "deployments.apps,statefulsets.apps,jobs.batch,pods,services,ingresses.networking.k8s.io,configmaps"],
   ...["--added-kinds", "*/serviceaccounts,*/persistentvolumeclaims,/namespaces,*/secrets,shop/secrets"],
   "--admission-policy",
@@ -42,7 +42,7 @@ export async function startReleaseEnv(rules = "") {
   const config = (text) =>
     `${oneApproval(text).replace("  rules:\n", `  rules:\n${rules}`)}limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n`;
   const imageTrouble = { [crashingImage]: "crash", [missingImage]: "missing" };
-  const testEnv = await startLinkedTestEnv({ after }, { config, imageTrouble, crashBackOffMs: 50, rbac });
+  const testEnv = await startLinkedTestEnv({ after }, { config, imageTrouble, crashBackOffMs: 50, rbac: rbacFlags });
   const { cluster, slack } = testEnv;
   const viewers = viewBinding("oidc:readers", "shop");
   cluster.objects.put({ ...viewers, kind: "ClusterRoleBinding", metadata: { name: viewers.metadata.name } });
