@@ -129,7 +129,7 @@ const cliPorts: ReadonlySet<string> = new Set([
   "clusters",
   "manifests",
   "namedCommands",
-  "pastChanges",
+  "nameCheck", "appliedReleases", "pastChanges",
 ]);
 
 /** These need no outside system except chart repositories, and only read them. */

@@ -23,7 +23,7 @@ function revision(number: number, data: JsonObject | null = null): Revision {
 
 const revisions = [revision(40), revision(41), revision(42)];
 const decide = (facts: Parameters<typeof rollback.decide>[0], to?: number) =>
-  rollback.decide(facts, { target: refTo("Deployment"), to }, commandContext);
+  rollback.decide({ ...facts, appliedWith: { past: [] } }, { target: refTo("Deployment"), to }, commandContext);
 
 test("a Deployment goes back to the revision before the current one, by kubectl's JSON patch", () => {
   const annotations = { "deployment.kubernetes.io/revision": "42", own: "gone" };

@@ -38,29 +38,22 @@ async function planned(line: string, ...documents: readonly object[]): Promise<P
 }
 
 const wordsOf = (undo: Undo): string => (undo.kind === "command" ? `command: ${undo.says}` : undo.because);
-const offersOf = (undo: Undo) => (undo.kind === "none" ? (undo.offers ?? []) : []);
 const apply = (...documents: readonly object[]) => planned("apply --conflicts take", ...documents);
 
-test("apply promises old values only where the diff shows them and the cluster takes them", async () => {
+test("apply promises an undo only where it has the old values and the cluster takes them", async () => {
   const plain = await apply(flags({ data: { colour: "blue" } }));
-  assert.equal(wordsOf(plain.undo), "apply the old values again; the diff shows them.");
-  assert.equal(offersOf(plain.undo).length, 1);
+  assert.equal(wordsOf(plain.undo), "one request takes this change of release shop-flags back.");
+  assert.equal(plain.applied.hasUndo, true);
 
   const stale = { apiVersion: "v1", kind: "ConfigMap", name: "gone", uid: "0b1c2d3e-0000-4000-8000-000000000000" };
   for (const [document, expected] of [
-    [secret("another-word"), "not possible, the bot can't restore the hidden values of Secret vault."],
-    [
-      named("ConfigMap", "login", { data: { DB_PASSWORD: "" } }),
-      "not possible, the bot can't restore the hidden values of ConfigMap login.",
-    ],
-    [flags({ immutable: true }), "not possible, ConfigMap flags stays immutable."],
-    [
-      flags({ metadata: { name: "flags", namespace: "shop", ownerReferences: [stale] } }),
-      "not possible. The cluster deletes ConfigMap flags, so it can't be changed back.",
-    ],
+    [secret("another-word"), /^not possible\. Secret vault stays, as the bot keeps no old values of a Secret/],
+    [flags({ immutable: true }), /^not possible\..*ConfigMap flags stays immutable/],
+    [flags({ metadata: { name: "flags", namespace: "shop", ownerReferences: [stale] } }), /^not possible\./],
   ] as const) {
-    const { undo } = await apply(document);
-    assert.deepEqual([wordsOf(undo), offersOf(undo)], [expected, []]);
+    const { undo, applied } = await apply(document);
+    assert.match(wordsOf(undo), expected);
+    assert.equal(applied.hasUndo, false);
   }
 });
 
@@ -69,7 +62,7 @@ test("apply says which part of a manifest has no undo, and counts a copy of a Se
   const { undo } = await apply(secret("another-word"), copy, flags({ data: { colour: "blue" } }));
   assert.match(
     wordsOf(undo),
-    /^only in part, as .*Secret vault and .*ConfigMap copy\. Otherwise, apply the old values/,
+    /It leaves Secret vault and ConfigMap copy\./,
   );
 });
 

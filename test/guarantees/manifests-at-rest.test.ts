@@ -51,19 +51,16 @@ test("Guarantee (secrets): Secrets in a requested manifest are stored only in en
 test("Guarantee (secrets): Secrets in a requested manifest are erased when the request ends", async (t) => {
   const testEnv = await startTestEnv(t, { config: oneApproval });
   await testEnv.startBot();
-  const canary = "canary-through-two-stages";
+  const canary = "canary-in-a-new-namespace";
   const first = await asked(testEnv, "Namespace lab", space("lab"), secret("later", "lab", canary));
   await approve(testEnv, ben, first);
   await waitForCardText(testEnv, first, /is done and verified/);
-  const next = await testEnv.card((message) => message.text.includes("Secret later") && message.text.includes("waits"));
-  await approve(testEnv, ben, next);
-  await waitForCardText(testEnv, next, /is done and verified/);
   assert.deepEqual(testEnv.cluster.objects.get({ kind: "Secret", namespace: "lab", name: "later" })?.data, {
     p: base64(canary),
   });
   await testEnv.stopBot();
   assert.deepEqual(inTheClear(testEnv, [canary]), []);
-  assert.deepEqual(secretColumns(testEnv), [null, null]);
+  assert.deepEqual(secretColumns(testEnv), [null]);
 });
 
 function secretColumns(testEnv: TestEnv): readonly unknown[] {

@@ -108,7 +108,7 @@ test("Guarantee (agents): An agent's proposal can't be approved by its user, by 
   await waitForCardText(testEnv, card, /is done and verified/);
 });
 
-test("Guarantee (agents): When an agent's manifest is applied in stages, the policy treats the later stage as the agent's request too", async () => {
+test("Guarantee (agents): An agent's manifest with a new Namespace is one plan, and its undo needs an approval too", async () => {
   const manifest = `apiVersion: v1\nkind: Namespace\nmetadata: {name: lab}\n---
 apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata: {a: b}\n`;
   const apiGroup = "rbac.authorization.k8s.io";
@@ -123,15 +123,13 @@ apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata:
     roleRef: { apiGroup, kind: "ClusterRole", name: "lab" },
   });
   const first = await proposed("apply", { manifest });
-  const firstNow = (more = {}) => call("get_plan", { plan_id: idOf(first), ...more });
-  assert.match(await firstNow(), /^Plan .* only the first part of your manifest/);
-  await approve(testEnv, finn, first);
-  const ended = await firstNow({ wait_seconds: 30 });
-  const next = await testEnv.card(({ text }) => text.includes("ConfigMap inside") && text.includes("waits"));
-  assert.match(ended, new RegExp(`^Plan .*: done\\. Only the first part .* The rest is the plan ${idOf(next)}`));
-  assert.match(await call("get_plan", { plan_id: idOf(next) }), /Apply ConfigMap inside/);
-  assert.match(await sendCommand(testEnv, ana, `why ${idOf(next)}`), /1 approval from payments-leads/);
-  await sendCommand(testEnv, ana, `cancel ${idOf(next)}`);
+  await approve(testEnv, ben, first);
+  assert.match(await call("get_plan", { plan_id: idOf(first), wait_seconds: 30 }), /^Plan .*: done\./);
+  assert.notEqual(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "lab", name: "inside" }), undefined);
+
+  const undo = await proposed(`undo ${idOf(first)}`);
+  assert.match(await sendCommand(testEnv, ana, `why ${idOf(undo)}`), /1 approval from payments-leads/);
+  await sendCommand(testEnv, ana, `cancel ${idOf(undo)}`);
 });
 
 test("what an agent's reason leaves in a cluster says that an agent wrote it", async () => {

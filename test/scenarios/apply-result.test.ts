@@ -64,12 +64,12 @@ test("Guarantee (execution): A manifest whose Job fails is a failed request, whi
   assert.match(messageText(mention), why);
 });
 
-test("a Job that succeeds is verified, and a new label on a failed one is not", async () => {
+test("a Job that succeeds is verified, and a failed one runs again", async () => {
   assert.match(await apply([job("seed")]), /Done and verified.*Job seed succeeded/s);
 
   const failed = job("migrate", crashing);
   const labelled = { ...failed, metadata: { ...failed.metadata, labels: { team: "shop" } } };
-  assert.match(await apply([labelled]), /Done\. Job migrate had failed before, and did not run again/);
+  assert.match(await apply([labelled]), /Failed\. Job migrate failed.*Job migrate is deleted/);
 });
 
 test("a suspended Job is not waited for, until a manifest resumes it", async () => {

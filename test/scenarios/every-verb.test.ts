@@ -380,8 +380,12 @@ test("`policy why` and `policy test` refuse what the command is refused, without
       });
     });
   // Without a plan, a ConfigMap is taken to have a user that restarts. The demo's has none.
+  // And an app is taken not to sync by itself. The demo's does, so another revision suspends it.
+  const suspending = ["pause", "resume", "suspend", "unsuspend"].map(
+    (verb) => `sync website --to 4f2a9c1: {"verbs":["${verb}"]} gives deny, and allow without a plan`,
+  );
   assert.deepEqual(
     [...new Set(differ.map((line) => line.replace(/^set config.*?: \{/, "set config: {")))],
-    ['set config: {"verbs":["restart"]} gives allow, and deny without a plan'],
+    ['set config: {"verbs":["restart"]} gives allow, and deny without a plan', ...suspending],
   );
 });

@@ -231,20 +231,23 @@ test("Guarantee (incidents): If Slack refuses to create a private channel, the b
   await assertUnseen(/canary/i, room);
 });
 
-test("the second stage of a private request is private too", async () => {
-  const { room } = await declareIncident(testEnv, "a third leak --private");
-  const manifest = [
-    "{ apiVersion: v1, kind: Namespace, metadata: { name: canary } }",
-    "{ apiVersion: v1, kind: ConfigMap, metadata: { name: evidence, namespace: canary } }",
-  ].join("\n---\n");
+test("Guarantee (incidents): The undo of a private incident's apply is planned only in its channel", async () => {
+  const { room } = await declareIncident(testEnv, "a key has leaked --private");
+  const manifest = "{ apiVersion: v1, kind: ConfigMap, metadata: { name: osprey, namespace: shop } }";
   for (const _ of slack.modalsOf(ana)) await slack.as(ana).closeModal();
-  await type(room, "apply");
+  await type(room, "apply because of the leak");
   await slack.waitForModal(ana);
   await slack.as(ana).submit({ manifest });
-  const first = requestIn((await waitForPost(testEnv, room, /waits to be approved \(r-/)).text);
-  await approve(testEnv, ben, await direct(ben, first));
-  await waitForPost(testEnv, room, new RegExp(`waits to be approved \\((?!${first})`));
-  await assertUnseen(/canary/i);
+  const id = requestIn((await waitForPost(testEnv, room, /waits to be approved \(r-/)).text);
+  while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
+  const card = await direct(ben, id);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done/);
+
+  for (const command of [`undo ${id}`, `apply --undo ${id}`, `apply --continue ${id}`])
+    assert.doesNotMatch(await sendCommand(testEnv, dev, `${command} --dry-run`), /osprey|Undo of/);
+  await carriedOut(room, `undo ${id}`);
+  await assertUnseen(/osprey/);
 });
 
 test("the approvals channel gets the id of a private request", async () => {
@@ -293,22 +296,4 @@ test("the audit log keeps the content", async () => {
     "breakglass.used",
   ] as const)
     assert.ok(codes.includes(code), code);
-});
-
-test("Guarantee (incidents): The undo of a private incident's apply is planned only in its channel", async () => {
-  const { room } = await declareIncident(testEnv, "a key has leaked --private");
-  const manifest = "{ apiVersion: v1, kind: ConfigMap, metadata: { name: osprey, namespace: shop } }";
-  await type(room, "apply because of the leak");
-  await slack.waitForModal(ana);
-  await slack.as(ana).submit({ manifest });
-  const id = requestIn((await waitForPost(testEnv, room, /r-\w+ waits for/)).text);
-  while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
-  const card = await direct(ben, id);
-  await approve(testEnv, ben, card);
-  await waitForCardText(testEnv, card, /is done/);
-
-  for (const command of [`undo ${id}`, `apply --undo ${id}`, `apply --continue ${id}`])
-    assert.doesNotMatch(await sendCommand(testEnv, dev, `${command} --dry-run`), /osprey|Undo of/);
-  await carriedOut(room, `undo ${id}`);
-  await assertUnseen(/osprey/);
 });

@@ -45,7 +45,10 @@ export function applySteps(env: BotEnv, namespace = "shop") {
     const fileIds = [slack.as(ana).upload("all.yaml", text).id];
     await slack.as(ana).say("#general", `<@${slack.botUser}> apply ${flags}`.trim(), { fileIds });
 
-    const isAnswer = (message: Message) => !earlier.has(message.ts) && !/takes a little longer/.test(message.text);
+    // The result of an earlier request may still come, in the thread of its own mention.
+    const thread = slack.messages("#general").findLast(({ user }) => user === ana)?.ts;
+    const isAnswer = ({ ts, threadTs = thread, text }: Message) =>
+      !earlier.has(ts) && threadTs === thread && !/takes a little longer/.test(text);
     return messageText(await slack.waitUntil(() => answers().find(isAnswer), "the answer to apply", 60_000));
   }
 

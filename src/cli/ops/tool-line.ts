@@ -24,7 +24,7 @@ export interface ToolLine {
 
 /** Those of the lines with files, and of the bot's own verbs that take files. */
 const moreValueFlags = `p patch patch-file from-literal from-file from-env-file cert key
-  cluster context cascade conflicts via taints or-install instance w workspace`;
+  cluster context cascade conflicts via taints or-install instance w workspace release undo continue`;
 
 export function splitLine(all: readonly string[]): ToolLine {
   const [own, tail] = splitAtDashes(all);

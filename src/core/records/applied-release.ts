@@ -31,6 +31,8 @@ export interface PlannedRelease extends ReleaseId {
   /** The command that deletes the members which the file no longer has. */
   readonly deleteAbsent?: string;
   readonly hasUndo: boolean;
+  /** The keys of the objects in which it replaces a copy of a Secret's value. The card of an undo would show that. */
+  readonly withSecretCopy?: readonly string[];
   readonly undoes?: RequestId;
   /** The request that stopped, whose file this one applies again. */
   readonly continues?: RequestId;
@@ -50,6 +52,14 @@ export interface SavedWrite {
   readonly operation: "create" | "update" | "delete";
   readonly before: KubeObject | null;
   readonly after: KubeObject | null;
+  readonly hasSecretCopy?: boolean;
+}
+
+/** The states of a Secret have keyed tags in place of its values. Only the call has those, and it is not saved. */
+export function toSavedWrite(applied: Pick<PlannedRelease, "withSecretCopy">, change: SavedWrite): SavedWrite {
+  const { object, operation, before, after } = change;
+  const hasSecretCopy = applied.withSecretCopy?.includes(memberKey(object)) === true;
+  return { object, operation, before, after, ...(hasSecretCopy && { hasSecretCopy }) };
 }
 
 /** A ConfigMap or a Secret that a request wrote before it stopped. */

@@ -9,9 +9,8 @@ import {
   type Member,
   memberKey,
   type PlannedRelease,
-  type SavedWrite,
+  toSavedWrite,
 } from "../../core/records/applied-release.ts";
-import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
 import { hourMs } from "../../core/time/duration.ts";
@@ -44,16 +43,8 @@ async function recordStart(tx: Tx, request: Request, applied: PlannedRelease): P
     clusterUid,
     applied.members.filter(({ key }) => !changed.has(key)),
   );
-  await tx.appliedReleases.insert({ request: request.id, release: { clusterUid, name }, writes: changes.map(toSaved) });
+  await tx.appliedReleases.insert({ request: request.id, release: { clusterUid, name }, writes: changes.map((change) => toSavedWrite(applied, change)) });
 }
-
-/** The states of a Secret have keyed tags in place of its values. Only the call has those, and it is not saved. */
-const toSaved = ({ object, operation, before, after }: PreviewedChange): SavedWrite => ({
-  object,
-  operation,
-  before,
-  after,
-});
 
 /** An object joins with the intent to write it. A deleted one stays until the next apply finds it gone. */
 async function recordStep(tx: Tx, { plan }: Request, step: StepRecord): Promise<void> {

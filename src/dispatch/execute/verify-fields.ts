@@ -5,7 +5,6 @@ import { fullName, type KubeObject, resourceName } from "../../core/kube/kube.ts
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { jobStatus } from "../../kubernetes/job-status.ts";
 import { changeSubresource, pathsChangedSince, readFresh } from "./write-change.ts";
 
 type Present = Extract<Goal, { kind: "present" }>;
@@ -39,16 +38,13 @@ export async function verifyFields(
   const paths = pathsChangedSince(change, live, unstablePaths);
   if (paths.length > 0)
     return { kind: "failed", message: `${name} was written, but somebody changed ${paths.join(", ")} afterwards.` };
-  const doubt = plan.isManifest === true && resourceName(goal.object) === "jobs.batch" ? describeIdleJob(live) : null;
-  if (doubt === null) return { kind: "reached", message: `${name} is as written.` };
-  return { kind: "reached", message: `Job ${goal.object.name} ${doubt}.`, facts: { isUnverified: true } };
+  const isSuspended = plan.isManifest === true && resourceName(goal.object) === "jobs.batch" && isSuspendedJob(live);
+  if (!isSuspended) return { kind: "reached", message: `${name} is as written.` };
+  const message = `Job ${goal.object.name} is suspended, so the bot did not wait for it.`;
+  return { kind: "reached", message, facts: { isUnverified: true } };
 }
 
-/** null for one that has succeeded. */
-function describeIdleJob(job: Kube<V1Job>): string | null {
-  if (jobStatus(job).kind === "failed") return "had failed before, and did not run again";
-  return at(job, "spec", "suspend") === true ? "is suspended, so the bot did not wait for it" : null;
-}
+const isSuspendedJob = (job: Kube<V1Job>): boolean => at(job, "spec", "suspend") === true;
 
 /** A role may create a Secret without the right to read it. The answer to the write was compared with the plan. */
 async function isUnreadableSecret(cluster: Cluster, { object }: Present): Promise<boolean> {

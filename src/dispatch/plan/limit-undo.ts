@@ -20,7 +20,9 @@ export function limitUndo(plan: Plan): Plan {
     .filter(({ operation }) => operation === "delete");
 
   const effects = { changes, deleted };
-  return { ...plan, undo: undo.kind === "command" ? limitCommand(undo, effects) : limitAdvice(undo, effects) };
+  const limited = undo.kind === "command" ? limitCommand(undo, effects) : limitAdvice(undo, effects);
+  const applied = plan.applied && isAllGone(effects) && { applied: { ...plan.applied, hasUndo: false } };
+  return { ...plan, undo: limited, ...applied };
 }
 
 interface Effects {
@@ -50,9 +52,8 @@ function limitCommand(undo: Extract<Undo, { kind: "command" }>, effects: Effects
 function limitAdvice(undo: Extract<Undo, { kind: "none" }>, effects: Effects): Undo {
   const { changes } = effects;
   const gone = changes.filter((change) => isDeletedByUpdate(change, effects));
-  const isAllGone = gone.length > 0 && gone.length === changes.length;
 
-  const sentences = [isAllGone ? "not possible." : undo.because, ...gone.slice(0, 3).map(sayDeleted)];
+  const sentences = [isAllGone(effects) ? "not possible." : undo.because, ...gone.slice(0, 3).map(sayDeleted)];
   if (losesClaims(effects)) sentences.push("The bot can't restore the data of the deleted claims.");
   else if (losesOthers(effects)) sentences.push("The bot can't restore the other objects that are deleted.");
   else if (losesPodsOfNode(effects) && changes.some(({ operation }) => operation === "update"))
@@ -60,6 +61,9 @@ function limitAdvice(undo: Extract<Undo, { kind: "none" }>, effects: Effects): U
 
   return { ...undo, because: sentences.join(" ") };
 }
+
+const isAllGone = (effects: Effects): boolean =>
+  effects.changes.length > 0 && effects.changes.every((change) => isDeletedByUpdate(change, effects));
 
 const keyOf = ({ object }: PreviewedChange): string => placeKey(objectPlace(object));
 

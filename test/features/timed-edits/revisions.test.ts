@@ -32,7 +32,7 @@ function decide(history: string, { to, timed, later = [], approved, kind }: Case
   const values = listTimedValues({ name: fullName(checkout), live: now.object, past, owed: [timedEdit()] });
   const revisions = stored.map((revision) => ({ ...revision, timed: findInRevision(values, revision, stored) }));
   return rollback.decide(
-    { live: now, revisions },
+    { live: now, revisions, appliedWith: { past: [] } },
     { target: checkout, to },
     { ...commandContext, ...(approved && { approved }) },
   );

@@ -9,6 +9,9 @@ import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
 import { type Absent, deletionCommand, findAbsent, formatAbsent } from "../releases/absent.ts";
 import { chooseRelease } from "../releases/choose.ts";
 import { findConcerned } from "../releases/concerned.ts";
+import { listSecretCopies } from "../releases/reversible.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import type { Written } from "./goals.ts";
 import { yamlCoercionNotes } from "../rights/read-as.ts";
 import { withApprovedReads } from "./closed-kinds.ts";
 import type { ApplyFacts, ApplyPorts } from "./draft.ts";
@@ -70,6 +73,7 @@ export async function planManifest(
       name,
       members,
       gone: absent.gone,
+      withSecretCopy: listSecretCopies(cluster, [...entries.filter(isChanged), ...deleted.map(toDeleted)]),
       ...(concerned.length > 0 && { concerned }),
       ...(deleteAbsent !== null && { deleteAbsent }),
       ...(stopped && { continues: stopped.request }),
@@ -112,6 +116,8 @@ async function planFile(ports: ApplyPorts, args: ApplyArgs, context: ManifestCon
   const notes = [...documents.flatMap(yamlCoercionNotes), ...cluster.hide(ofFields)];
   return { cluster, clusterUid, entries, known, notes };
 }
+
+const toDeleted = ({ ref, object }: Live): Written => ({ ref, live: object, after: null });
 
 function treatAbsent(release: string, absent: Absent, { prune }: ApplyArgs) {
   return prune

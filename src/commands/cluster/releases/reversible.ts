@@ -1,5 +1,11 @@
 // Says which writes of a release an undo can take back, from the writes alone.
 
+import { sameJson } from "../../../core/json/digest.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import { valueAt } from "../../../kubernetes/edits.ts";
+import { listEdits } from "../patches/edits.ts";
+import { normalizeObject } from "../../../kubernetes/normalise.ts";
+import type { Written } from "../manifests/goals.ts";
 import { isOfKind, memberKey, type SavedWrite } from "../../../core/records/applied-release.ts";
 import type { Undo } from "../../../core/records/plan.ts";
 import { judgeReversal } from "../../../kubernetes/reversal.ts";
@@ -14,7 +20,7 @@ export function joinWrites(writes: readonly SavedWrite[]): readonly SavedWrite[]
     const key = memberKey(write.object);
     const first = joined.get(key);
     const operation = first?.operation === "create" ? "create" : "update";
-    joined.set(key, first === undefined ? write : { ...write, operation, before: first.before });
+    joined.set(key, first === undefined ? write : { ...first, ...write, operation, before: first.before });
   }
   return [...joined.values()];
 }
@@ -25,10 +31,23 @@ export function findObstacle(write: SavedWrite): string | null {
   if (operation === "create") return mayHoldData(object) ? holdsDataReason : null;
   if (isOfKind(object, "jobs.batch")) return "an undo runs no Job";
   if (isOfKind(object, "secrets")) return "the bot keeps no old values of a Secret";
+  if (write.hasSecretCopy === true) return "its old fields hold the value of a Secret";
   if (operation === "delete") return isOfKind(object, "pods") ? "an undo starts no pod without a controller" : null;
 
   const reversal = judgeReversal(write);
   return reversal.kind === "refused" ? reversal.why : null;
+}
+
+/** Returns the keys of those that lose a field whose value the card hides because a Secret of the same plan holds it. */
+export function listSecretCopies({ hide }: Cluster, objects: readonly Written[]): readonly string[] {
+  const hidden = hide(objects.map(({ live }) => live));
+  const losesCopy = ({ live, after }: Written, index: number): boolean => {
+    const shown = hidden[index];
+    if (!live || !shown || shown === live) return false;
+    const edits = listEdits(normalizeObject(live), normalizeObject(after ?? {}));
+    return edits.some(({ path, before }) => before !== undefined && !sameJson(before, valueAt(normalizeObject(shown), path)));
+  };
+  return objects.filter(losesCopy).map(({ ref }) => memberKey(ref));
 }
 
 export const jobsRemark = "What a Job did, such as a migration, is not taken back.";

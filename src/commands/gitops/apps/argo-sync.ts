@@ -103,7 +103,7 @@ export function argoDraft(
   });
 }
 
-/** Without the app, `--to` is taken to name another revision than its source does. */
+/** Without the app, `--to` is taken to name another revision than its source does, and the app not to sync by itself. */
 export function typicalSync({ to, for: length }: TypedArgs): TypicalPlan {
   const rollbacks = to === undefined ? [] : ["rollback"];
   if (length === undefined) return { alsoDecidedAs: rollbacks };

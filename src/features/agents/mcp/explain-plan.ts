@@ -23,7 +23,7 @@ const meanings: Readonly<Record<RequestState, string>> = {
   cancelled: "It was withdrawn or cancelled.",
 };
 
-const stagesNote = "This plan is only the first part of your manifest: the rest becomes a plan of its own afterwards.";
+const stagesNote = "This plan is only the first part of your command: the rest becomes a plan of its own afterwards.";
 
 const uncomparedNote =
   "This is the earlier plan of your idempotency key, whose manifest is no longer kept. " +
@@ -47,7 +47,7 @@ function explainDone({ reach, nextPlan, isOver, isAlreadyDone }: PlanView): stri
   if (reach === "answer") return "The call was answered. What it changed was not read back.";
   if (reach === "schedule")
     return "The schedule is set. Its runs come at its times, and this plan does not tell of them.";
-  const part = "Only the first part of your manifest was applied.";
+  const part = "Only the first part of your command has run.";
   if (nextPlan !== null)
     return `${part} The rest is the plan ${nextPlan}, which needs its own approvals. Call get_plan for it.`;
   if (!isOver) return `${part} The rest is being planned. ${runAdvice}`;
