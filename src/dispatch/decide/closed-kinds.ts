@@ -46,9 +46,14 @@ export async function explainClosedKinds(
   if (invoked.action.name !== "apply" || cluster === null || person.runsAs !== undefined) return null;
 
   const policy = deps.policy();
+  const opened = withAllKinds(policy);
   const base = baseQuestion(invoked, { person, now: deps.clock.now(), dryRun: false });
   const denialAt = (place: Place, risks: readonly RiskFact[] = []): Denial | null => {
     const question = toQuestion({ ...base, beneficiary: null, places: [place], ...riskFields(risks) });
+    // The policy asks about what an object reaches only once a rule permits the object itself.
+    const onceOpen = decidePolicy(opened, question);
+    if (onceOpen.kind === "deny" && onceOpen.code === "denied-by-policy") return onceOpen;
+
     const decision = decidePolicy(policy, question);
     return decision.kind === "deny" && ["no-rule", "denied-by-policy"].includes(decision.code) ? decision : null;
   };
@@ -73,6 +78,14 @@ export async function explainClosedKinds(
   );
 }
 
+/** Only for wording a refusal: no request is decided by it. */
+function withAllKinds(policy: Policy): Policy {
+  const rules = policy.rules.map((rule) =>
+    rule.effect.kind === "deny" ? rule : { ...rule, match: { ...rule.match, kinds: [] } },
+  );
+  return { ...policy, rules };
+}
+
 /** The admin learns before opening a kind that the manifest would still be denied. */
 function formatDenied(judged: readonly JudgedObject[]): readonly string[] {
   const denied = judged.flatMap(({ object, denial, isClosed }) =>
@@ -90,7 +103,10 @@ interface Judge {
   readonly denialAt: (place: Place, risks?: readonly RiskFact[]) => Denial | null;
 }
 
-/** The policy closes a kind if the person may apply a Deployment in its place. A rule about kinds, namespaces or risks is a choice. */
+/**
+ * The policy closes a kind if the person may apply a Deployment in its place. A rule that denies kinds, namespaces or
+ * risks is a choice.
+ */
 function judge(entry: ManifestObject, { policy, cluster, denialAt }: Judge): JudgedObject {
   const place = { ...objectPlace({ ...entry.object, uid: "" }), environment: cluster.info.environment, labels: {} };
   const denial = denialAt(place, entry.change && riskFactsOf([entry.change]));
