@@ -27,7 +27,8 @@ test("the comparison finds another value, a field that stayed, and objects that 
   const [app] = readApps(samples);
   const { namespace, first, second } = app;
   const compare = comparer(cluster, app);
-  const apply = (text: string) => output(cluster.kubectlWithInput("admin", text, "apply", "-n", namespace, "-f", "-"));
+  const apply = (text: string) =>
+    output(cluster.kubectlWithInput("admin", text, "apply", "--server-side", "-n", namespace, "-f", "-"));
   await createNamespace(cluster, namespace);
 
   await apply(first.text);
