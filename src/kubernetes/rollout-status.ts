@@ -42,7 +42,7 @@ function deploymentStatus(object: Kube<V1Deployment>): RolloutStatus {
   if (generation(object) > numberAt(object, 0, "status", "observedGeneration")) {
     return { kind: "progressing", ...counts, message: "Waiting for deployment spec update to be observed..." };
   }
-  if (hasTimedOut(object)) {
+  if (findTimeout(object) !== undefined) {
     return { kind: "failed", ...counts, message: `deployment ${name} exceeded its progress deadline` };
   }
   const prefix = `Waiting for deployment ${name} rollout to finish:`;
@@ -61,8 +61,16 @@ function deploymentStatus(object: Kube<V1Deployment>): RolloutStatus {
   return { kind: "done", ...counts, message: `deployment ${name} successfully rolled out` };
 }
 
-function hasTimedOut(object: Kube<V1Deployment>): boolean {
-  return listAt(object, "status", "conditions").some(
+/** Whether its progress deadline passed before its spec was last written. */
+export function hasEarlierTimeout(object: Kube<V1Deployment>): boolean {
+  const timedOutAt = Date.parse(textAt(findTimeout(object), "lastUpdateTime"));
+  return listAt(object, "metadata", "managedFields").some(
+    (entry) => textAt(entry, "subresource") !== "status" && Date.parse(textAt(entry, "time")) > timedOutAt,
+  );
+}
+
+function findTimeout(object: Kube<V1Deployment>) {
+  return listAt(object, "status", "conditions").find(
     (condition) =>
       textAt(condition, "type") === "Progressing" && textAt(condition, "reason") === "ProgressDeadlineExceeded",
   );

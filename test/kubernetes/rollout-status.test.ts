@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
-import { rolloutStatus } from "../../src/kubernetes/rollout-status.ts";
+import { hasEarlierTimeout, rolloutStatus } from "../../src/kubernetes/rollout-status.ts";
 
 const deployment = (status: JsonObject, replicas = 3): JsonObject => ({
   kind: "Deployment",
@@ -127,4 +127,14 @@ test("a DaemonSet waits for updated pods, then for available ones", () => {
     rolloutStatus(daemonSet({ updatedNumberScheduled: 2, numberAvailable: 2 })).message,
     'daemon set "agent" successfully rolled out',
   );
+});
+
+test("a time-out is an earlier rollout's only if the spec was written after it", () => {
+  const conditions = [
+    { type: "Progressing", reason: "ProgressDeadlineExceeded", lastUpdateTime: "2026-03-01T10:10:00Z" },
+  ];
+  const written = (entry: object) => ({ metadata: { managedFields: [entry] }, status: { conditions } });
+  assert.equal(hasEarlierTimeout(written({ time: "2026-03-01T10:11:00Z" })), true);
+  assert.equal(hasEarlierTimeout(written({ time: "2026-03-01T10:00:00Z" })), false);
+  assert.equal(hasEarlierTimeout(written({ time: "2026-03-01T10:11:00Z", subresource: "status" })), false);
 });

@@ -9,7 +9,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { completionStatus } from "../../kubernetes/completion.ts";
 import { findCondition } from "../../kubernetes/find-condition.ts";
 import { judges } from "../../kubernetes/judges/index.ts";
-import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
+import { hasEarlierTimeout, rolloutStatus } from "../../kubernetes/rollout-status.ts";
 import type { Api } from "./api.ts";
 import type { BackOff } from "./back-off.ts";
 import { statusSentence } from "./refusals.ts";
@@ -28,12 +28,28 @@ export interface WatchGoalParts {
   readonly seen?: (object: JsonObject) => void;
 }
 
+/** After a return to an earlier ReplicaSet, the controller keeps the bad one's time-out until it has removed a pod. */
+const earlierTimeoutMs = 10_000;
+
+export async function watchGoal(parts: WatchGoalParts, goal: WatchedGoal): Promise<GoalOutcome> {
+  let last: JsonObject = {};
+  const seen = (object: JsonObject): void => {
+    last = object;
+    parts.seen?.(object);
+  };
+  const outcome = await watchUntilOutcome({ ...parts, seen }, goal);
+  if (goal.kind !== "rollout" || outcome.kind !== "failed" || !hasEarlierTimeout(last)) return outcome;
+
+  await parts.clock.wait(earlierTimeoutMs, parts.signal);
+  return watchUntilOutcome(parts, goal);
+}
+
 /**
  * Lists the one object and watches it from there, in a loop. An object with another uid counts as a failure. A
  * `present` goal starts with a read that needs only the `get` permission. Also returns `aborted` if the server forbids
  * the read. The caller's signal is the only deadline.
  */
-export async function watchGoal(parts: WatchGoalParts, goal: WatchedGoal): Promise<GoalOutcome> {
+async function watchUntilOutcome(parts: WatchGoalParts, goal: WatchedGoal): Promise<GoalOutcome> {
   const { path, query } = firstRequest(goal);
   const last = { says: "" };
   const evaluateAndReport = (object: JsonObject | null): GoalOutcome | null => {
