@@ -57,7 +57,8 @@ test("Guarantee (crashes): A crash at any write of a release loses no member and
   t.after(() => bot.end());
   await bot.start();
 
-  const ended = (card: Message) => waitForCardText(env, card, /(verified|failed|not confirmed|unknown.*) \(r-/);
+  const ended = (card: Message) =>
+    waitForCardText(env, card, /(verified|failed|not confirmed|unknown outcome|must look) \(r-/);
   async function complete(card: Message): Promise<string> {
     await approve(env, ben, card);
     assert.match(await ended(card), /Done and verified/);

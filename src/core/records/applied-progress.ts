@@ -44,7 +44,7 @@ export function withWrittenObjects(request: Request, reason: string): string {
     const names = (groups.get(outcome) ?? []).map(formatChange);
     return names.length === 0 ? [] : [`${names.length} ${outcome} (${formatList(names, maxNamed)})`];
   });
-  return `${reason.trim().replace(/[\w)]$/, "$&.")} ${counts.join(", ")}.`;
+  return `${reason.trim().replace(/[\w)`]$/, "$&.")} ${counts.join(", ")}.`;
 }
 
 /** A Job that is replaced has two changes. */
