@@ -129,7 +129,9 @@ const cliPorts: ReadonlySet<string> = new Set([
   "clusters",
   "manifests",
   "namedCommands",
-  "nameCheck", "appliedReleases", "pastChanges",
+  "nameCheck",
+  "appliedReleases",
+  "pastChanges",
 ]);
 
 /** These need no outside system except chart repositories, and only read them. */

@@ -60,10 +60,7 @@ test("apply promises an undo only where it has the old values and the cluster ta
 test("apply says which part of a manifest has no undo, and counts a copy of a Secret's value as hidden", async () => {
   const copy = named("ConfigMap", "copy", { data: { word: "new" } });
   const { undo } = await apply(secret("another-word"), copy, flags({ data: { colour: "blue" } }));
-  assert.match(
-    wordsOf(undo),
-    /It leaves Secret vault and ConfigMap copy\./,
-  );
+  assert.match(wordsOf(undo), /It leaves Secret vault and ConfigMap copy\./);
 });
 
 test("patch offers no reverse patch that the cluster would refuse, or that would lack a value", async () => {

@@ -94,7 +94,12 @@ export function storeContract(name: string, open: OpenForTest): void {
   rule("an object belongs to one release of its cluster, which keeps its last ten requests", async (store) => {
     const release = { clusterUid: "one", name: "shop" };
     const member = (key, name) => ({ key, release: name, apiVersion: "v1", kind: "Pod", name: key, uid: "ü" });
-    await store.transact((tx) => tx.appliedReleases.putMembers("one", ["a", "b", "c"].map((key) => member(key, "shop"))));
+    await store.transact((tx) =>
+      tx.appliedReleases.putMembers(
+        "one",
+        ["a", "b", "c"].map((key) => member(key, "shop")),
+      ),
+    );
     await store.transact((tx) => tx.appliedReleases.putMembers("one", [member("b", "other")]));
     await store.transact((tx) => tx.appliedReleases.removeMembers("one", ["c"]));
     assert.deepEqual(await store.appliedReleases.members(release), [member("a", "shop")]);
@@ -102,7 +107,8 @@ export function storeContract(name: string, open: OpenForTest): void {
     assert.deepEqual(await store.appliedReleases.find("two", ["a"]), []);
 
     const ids = [..."123456789ab"].map(requestId);
-    for (const request of ids) await store.transact((tx) => tx.appliedReleases.insert({ request, release, writes: [] }));
+    for (const request of ids)
+      await store.transact((tx) => tx.appliedReleases.insert({ request, release, writes: [] }));
     assert.deepEqual(await store.appliedReleases.requests(release), ids.slice(1));
     assert.equal(await store.appliedReleases.saved(ids[0]), null);
     assert.deepEqual(await store.appliedReleases.saved(ids[1]), { request: ids[1], release, writes: [] });

@@ -192,7 +192,7 @@ test("a rollback goes through the owner only if the owner made the last change",
       })),
     },
   );
-  assert.match(appRollbackRoute(by(argoManager), app, ref).command ?? "", /^sync \S+ --to a for 1h$/);
+  assert.match(appRollbackRoute(by(argoManager), app, ref).command ?? "", /^sync \S+ --to a$/);
   for (const workload of [by("kubectl-set"), by(argoManager, "2026-01-01T11:00:00Z")])
     assert.equal(appRollbackRoute(workload, app, ref).command, null);
   const verbOf = (currentPodHash: string, to?: string) =>

@@ -13,7 +13,10 @@ test("the write's fields get their old values, and a later field stays, in maps 
   const property = fc.property(values, values, (before, after) => {
     const states = { before: toObject(before), after: toObject(after) };
     assert.deepEqual(revert({ ...states, live: states.after }), states.before);
-    assert.deepEqual(revert({ ...states, live: toObject({ ...after, LATER: "3" }) }), toObject({ ...before, LATER: "3" }));
+    assert.deepEqual(
+      revert({ ...states, live: toObject({ ...after, LATER: "3" }) }),
+      toObject({ ...before, LATER: "3" }),
+    );
   });
   fc.assert(property, { numRuns: runs(500) });
 });

@@ -69,7 +69,7 @@ test("a Job that succeeds is verified, and a failed one runs again", async () =>
 
   const failed = job("migrate", crashing);
   const labelled = { ...failed, metadata: { ...failed.metadata, labels: { team: "shop" } } };
-  assert.match(await apply([labelled]), /Failed\. Job migrate failed.*Job migrate is deleted/);
+  assert.match(await apply([labelled]), /Failed\. Job migrate failed.*It is deleted with its logs/);
 });
 
 test("a suspended Job is not waited for, until a manifest resumes it", async () => {
@@ -130,6 +130,9 @@ test("the result of a manifest that went well is counted", async () => {
   const result = await apply([...names.flatMap((name) => [workload(name), service(name, name)]), job("fill")]);
   assert.match(result, /Done and verified\.? 1 Job succeeded, 4 workloads rolled out and 4 objects are as written\./);
   assert.match(result, /The endpoints of 4 Services are as they should be\./);
+
+  const next = await apply([...names.map((name) => workload(name, "registry.example/web:v2")), service("more", null)]);
+  assert.match(next, /4 workloads rolled out and 1 object is as written\./);
 });
 
 test("a pod is verified once it stays ready or has succeeded, and fails with its container", async () => {

@@ -115,7 +115,10 @@ test("a document that fails in the middle is told object by object", async () =>
   testEnv.cluster.failNext({ method: "PATCH", path }, { status: 403 });
   await approve(testEnv, ben, card);
   const told = await waitForCardText(testEnv, card, /failed/);
-  assert.match(told, /1 written \(ConfigMap middle-a\), 1 failed \(ConfigMap middle-b\), 1 not sent \(ConfigMap middle-c/);
+  assert.match(
+    told,
+    /1 written \(ConfigMap middle-a\), 1 failed \(ConfigMap middle-b\), 1 not sent \(ConfigMap middle-c/,
+  );
   assert.notEqual(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "middle-a" }), undefined);
   assert.equal(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "middle-c" }), undefined);
 });

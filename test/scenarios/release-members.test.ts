@@ -48,6 +48,10 @@ test("Guarantee (execution): --prune deletes only what the store knows by uid, l
   cluster.objects.put(settings("front-other"));
 
   assert.match(await send([workload("front", nextImage)], "--prune"), /--prune needs --release NAME/);
+  assert.match(
+    await send([workload("front", nextImage)], "--release fornt --prune"),
+    /no release fornt.*belong to front/,
+  );
   const pruned = await release([workload("front", nextImage)], "--release front --prune");
   assert.match(pruned.end, /Done and verified/);
   assert.deepEqual(env.writes(pruned.id).slice(-3), [

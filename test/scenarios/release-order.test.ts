@@ -43,6 +43,7 @@ test("a finished Job is replaced if its spec has changed, and runs again only wi
 
   const replaced = await release([job("index", nextImage)]);
   assert.match(replaced.before, /Job index has succeeded\. It is deleted with its logs/);
+  assert.doesNotMatch(replaced.before, /🔴/);
   assert.match(replaced.end, /Done and verified/);
   assert.deepEqual(env.writes(replaced.id), ["DELETE jobs/index", "PATCH jobs/index"]);
   assert.notEqual(get("Job", "index").metadata.uid, uid);
@@ -212,8 +213,14 @@ test("the manifest of a release that stopped is erased after a day", async () =>
 });
 
 test("Guarantee (policy): Rules about an owner hold for a Job that is replaced, and those about flags for the rest", async () => {
-  const owned = annotated(job("chart"), { "meta.helm.sh/release-name": "chart", "meta.helm.sh/release-namespace": "shop" });
-  cluster.objects.put({ ...owned, metadata: { ...owned.metadata, labels: { "app.kubernetes.io/managed-by": "Helm" } } });
+  const owned = annotated(job("chart"), {
+    "meta.helm.sh/release-name": "chart",
+    "meta.helm.sh/release-namespace": "shop",
+  });
+  cluster.objects.put({
+    ...owned,
+    metadata: { ...owned.metadata, labels: { "app.kubernetes.io/managed-by": "Helm" } },
+  });
   await waitFor("the Job", () => at(get("Job", "chart"), "status", "succeeded") === 1);
   assert.match(await send([job("chart", nextImage)]), /Helm owns it/);
 

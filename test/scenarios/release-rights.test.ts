@@ -51,7 +51,8 @@ test("an object of a closed kind passes while it equals the file", async () => {
 test("Guarantee (secrets): A Secret that the person may not read tells one guess at most, and none against the policy", async () => {
   for (const name of ["ours", "theirs-login"]) cluster.objects.put(secret(name, { password: "corr3ct-horse" }));
   const answers = [];
-  for (const password of ["corr3ct-horse", "wrong-h0rse"]) answers.push(await send([secret("theirs-login", { password })]));
+  for (const password of ["corr3ct-horse", "wrong-h0rse"])
+    answers.push(await send([secret("theirs-login", { password })]));
   assert.equal(answers[0], answers[1]);
   assert.doesNotMatch(answers[0], /Nothing to change/);
 

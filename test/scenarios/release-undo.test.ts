@@ -157,12 +157,19 @@ test("Guarantee (execution): An undo does not scale down a StatefulSet that woul
   const set = (replicas, image) => {
     const { spec, ...rest } = workload("queue", image);
     const persistentVolumeClaimRetentionPolicy = { whenScaled: "Delete" };
-    return { ...rest, kind: "StatefulSet", spec: { ...spec, replicas, serviceName: "queue", persistentVolumeClaimRetentionPolicy } };
+    return {
+      ...rest,
+      kind: "StatefulSet",
+      spec: { ...spec, replicas, serviceName: "queue", persistentVolumeClaimRetentionPolicy },
+    };
   };
   await release([set(1, goodImage)]);
   const grown = await release([set(2, nextImage)]);
 
-  assert.match((await run(`undo ${grown.id}`)).before, /StatefulSet queue keeps its replicas, as fewer pods would delete/);
+  assert.match(
+    (await run(`undo ${grown.id}`)).before,
+    /StatefulSet queue keeps its replicas, as fewer pods would delete/,
+  );
   const { replicas, template } = get("StatefulSet", "queue").spec;
   assert.deepEqual([replicas, template.spec.containers[0].image], [2, goodImage]);
 });

@@ -115,15 +115,13 @@ test("delete -f takes the context's namespace only for objects without one, and 
   assert.notEqual(live("ConfigMap", "near", "default"), null);
 });
 
-test("the second stage of a manifest from the standard input is followed", async () => {
+test("a manifest from the standard input is one request, also with a new Namespace", async () => {
   const stdin = `apiVersion: v1\nkind: Namespace\nmetadata: { name: fresh }\n---\n${configMap("later", ", namespace: fresh")}`;
   const running = startOps(testEnv, "kubectl create -f - --json", { stdin });
   await approve(testEnv, ben, await cardOf(testEnv, await requestOf(running)));
-  const [, second = ""] = /of its own:\n(r-\w+)/.exec(await running.shows(/of its own:\nr-/)) ?? [];
-  await approve(testEnv, ben, await cardOf(testEnv, second));
 
   const { outcome, requests, notes } = JSON.parse((await running.result).out);
-  assert.deepEqual([outcome, requests.length, at(live("ConfigMap", "later", "fresh"), "data", "a")], ["done", 2, "ü"]);
+  assert.deepEqual([outcome, requests.length, at(live("ConfigMap", "later", "fresh"), "data", "a")], ["done", 1, "ü"]);
   assert.match(notes[0], /kubectl would refuse an object that exists/);
 });
 

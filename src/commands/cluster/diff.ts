@@ -81,7 +81,9 @@ export const diff = defineRead({
       const { before, after } = withZeros({ before: shown[2 * index] ?? null, after: shown[2 * index + 1] ?? null });
       diffs.push({ name, text: textDiff(name, before, after) });
     }
-    const remarks = cluster.hide(preparedDocuments.map(fieldRemarks).flatMap(({ highlights, notes }) => [...highlights, ...notes]));
+    const remarks = cluster.hide(
+      preparedDocuments.map(fieldRemarks).flatMap(({ highlights, notes }) => [...highlights, ...notes]),
+    );
     return {
       diffs,
       remarks,

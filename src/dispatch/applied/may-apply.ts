@@ -3,7 +3,7 @@
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { toQuestion } from "../../approvals/policy/question.ts";
 import { objectPlace } from "../../changes/object-places.ts";
-import { type KubeObject, labelsOf, type Locator } from "../../core/kube/kube.ts";
+import { type KubeObject, type Locator, labelsOf } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import { toPolicyRequester } from "../../core/policy/question.ts";
 import type { Deps } from "../deps.ts";

@@ -43,7 +43,11 @@ async function recordStart(tx: Tx, request: Request, applied: PlannedRelease): P
     clusterUid,
     applied.members.filter(({ key }) => !changed.has(key)),
   );
-  await tx.appliedReleases.insert({ request: request.id, release: { clusterUid, name }, writes: changes.map((change) => toSavedWrite(applied, change)) });
+  await tx.appliedReleases.insert({
+    request: request.id,
+    release: { clusterUid, name },
+    writes: changes.map((change) => toSavedWrite(applied, change)),
+  });
 }
 
 /** An object joins with the intent to write it. A deleted one stays until the next apply finds it gone. */

@@ -23,7 +23,9 @@ export async function lowerHarmlessDeletions(clusters: Clusters, plan: Plan): Pr
     ({ kind, level, isIndirect, isKnown }) =>
       level === "high" && isKnown !== true && (kind !== "deletion" || isIndirect === true),
   );
-  if (deletions.length === 0 || deletions.length < plan.changes.length || hasOtherHarm) return plan;
+  // A release replaces its finished Jobs beside its other writes.
+  const doesMore = deletions.length < plan.changes.length && plan.applied === undefined;
+  if (deletions.length === 0 || doesMore || hasOtherHarm) return plan;
 
   const wordings = new Map(
     await mapConcurrently(

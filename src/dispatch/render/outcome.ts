@@ -25,7 +25,7 @@ export function denialText(request: Request): Text | null {
 
 /** Returns what was read back, or why it ended. "As written" is left out, because it adds nothing to "verified". */
 export function outcomeText({ state, says }: Request): Text {
-  const detail = state === "done" ? says.replaceAll(/\S+ is as written\. ?/g, "").trim() : says;
+  const detail = state === "done" ? says.replaceAll(/\S+\/\S+ is as written\. ?/g, "").trim() : says;
   return detail === "" ? [] : sentenceText(detail);
 }
 

@@ -1,8 +1,7 @@
 src/features/git/plan/preview.ts:
   'previewChanges: changed.length === 0': It only saves work. Without changed objects the rest reads nothing and returns an empty list too.
 src/integrations/kubernetes/write.ts:
-  'preview: isRefusal(answer)': A refusal is no answer, so the next two conditions pass it by, and `bodyOf` returns the same refusal.
-  'preview: isRefusal(body)': A refusal has no managed fields, so `previewTakenOver` returns it without a call, and the last line returns the same refusal.
+  'dryRun: isRefusal(answer)': A refusal is no answer, so the next condition passes it by, and `bodyOf` returns the same refusal.
 src/audit/checkpointer.ts:
   'compare: note !== null && note === this.#signed?.note && keyId === `${signer.name}+${signer.id}`': It only saves work. This very note was signed for this very tree or verified against it, and a tree only grows.
   'checkPeriodically: !this.#stop.signal.aborted': It only saves work. Only `close` aborts the signal, and it runs a round of its own as soon as the loop has ended.

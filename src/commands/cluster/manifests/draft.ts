@@ -4,7 +4,12 @@ import { draft } from "../../../changes/drafts/change.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Ports } from "../../../core/ports/index.ts";
-import { type PlannedRelease, type SavedWrite, toSavedWrite, type UnusedConfig } from "../../../core/records/applied-release.ts";
+import {
+  type PlannedRelease,
+  type SavedWrite,
+  toSavedWrite,
+  type UnusedConfig,
+} from "../../../core/records/applied-release.ts";
 import type { Draft, Goal, Invocation } from "../../../core/records/plan.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../../kubernetes/live/neighbours.ts";
@@ -42,7 +47,9 @@ export function draftApply(facts: ApplyFacts): Draft {
   const gone = deleted.map(({ ref }): Goal => ({ kind: "gone", object: ref }));
 
   const afterOf = new Map(changed.map(({ ref, after }) => [fullName(ref), after]));
-  const writes = changes.map((change) => toSavedWrite(applied, { ...change, after: afterOf.get(fullName(change.object)) ?? null }));
+  const writes = changes.map((change) =>
+    toSavedWrite(applied, { ...change, after: afterOf.get(fullName(change.object)) ?? null }),
+  );
   const { undo, hasUndo } = describeUndo(applied.name, [...(continued?.writes ?? []), ...writes]);
 
   const unchangedCount = entries.length - changed.length;
@@ -62,7 +69,8 @@ export function draftApply(facts: ApplyFacts): Draft {
   });
 }
 
-const deletionRisks = ({ ref, object }: Live): readonly RiskFact[] => ownershipFacts(object, fullName(ref), noNeighbours);
+const deletionRisks = ({ ref, object }: Live): readonly RiskFact[] =>
+  ownershipFacts(object, fullName(ref), noNeighbours);
 
 function entryRisks({ ref, live, prepared, replaced }: Entry): readonly RiskFact[] {
   if (replaced !== undefined) return deletionRisks({ ref, object: replaced });

@@ -58,7 +58,8 @@ function keepSucceeded(
   prepared: PreparedDocument | ConflictingDocument | Refusal,
 ): Entry | ConflictingDocument | null {
   if (isRefusal(prepared)) return null;
-  if ("conflicts" in prepared) return prepared.conflicts.some(({ field }) => field.startsWith(".spec")) ? null : prepared;
+  if ("conflicts" in prepared)
+    return prepared.conflicts.some(({ field }) => field.startsWith(".spec")) ? null : prepared;
   return sameJson(specOf(live), specOf(prepared.after)) ? { ...notRunAgain(object, live), ...toEntry(prepared) } : null;
 }
 

@@ -6,18 +6,18 @@ import { type Member, memberKey } from "../../../core/records/applied-release.ts
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
 import { type Absent, deletionCommand, findAbsent, formatAbsent } from "../releases/absent.ts";
-import { chooseRelease } from "../releases/choose.ts";
+import { checkPrunedExists, chooseRelease } from "../releases/choose.ts";
 import { findConcerned } from "../releases/concerned.ts";
 import { listSecretCopies } from "../releases/reversible.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
-import type { Written } from "./goals.ts";
 import { yamlCoercionNotes } from "../rights/read-as.ts";
 import { withApprovedReads } from "./closed-kinds.ts";
 import type { ApplyFacts, ApplyPorts } from "./draft.ts";
 import { type Entry, isChanged } from "./entry.ts";
 import { fieldRemarks } from "./field-remarks.ts";
 import { locateObjects } from "./file-objects.ts";
+import type { Written } from "./goals.ts";
 import type { Rerun } from "./jobs.ts";
 import { checkNoKeptFinalizers } from "./kept-finalizers.ts";
 import type { ApplyArgs } from "./params.ts";
@@ -55,6 +55,9 @@ export async function planManifest(
     isUnattended: isStep,
   });
   if (isRefusal(release)) return release;
+  const mistyped = args.prune ? checkPrunedExists(release) : null;
+  if (mistyped !== null) return mistyped;
+
   const absent = await findAbsent(ports, cluster, { stored: release.stored, entries });
   if (isRefusal(absent)) return absent;
 
@@ -64,7 +67,11 @@ export async function planManifest(
     return refuseUnchanged(cluster, entries, { lines: remarks, absent, release: release.name });
 
   const { name, members, moves, holders } = release;
-  const concerned = await findConcerned(ports.appliedReleases, cluster, { clusterUid, names: [name, ...holders], entries });
+  const concerned = await findConcerned(ports.appliedReleases, cluster, {
+    clusterUid,
+    names: [name, ...holders],
+    entries,
+  });
   return {
     entries,
     deleted,

@@ -83,6 +83,16 @@ function refuseSeveral(holders: readonly (readonly [string, readonly Member[]])[
   );
 }
 
+/** A mistyped name would take the file's objects from their release, and delete nothing. */
+export function checkPrunedExists({ name, stored, holders }: ChosenRelease): Refusal | null {
+  if (stored.length > 0 || holders.length === 0) return null;
+  return refuse(
+    "bad-argument",
+    `There is no release ${name} to prune. The file's objects belong to ${formatList(holders, 3)}.`,
+    `Add --release ${holders[0]} in its place. To give them the new name, leave out --prune.`,
+  );
+}
+
 /** Two teams may choose the same name, and one file may go to two namespaces. Neither may prune the other. */
 function checkSameApp(name: string, stored: readonly Member[], entries: readonly Entry[]): Refusal | null {
   const theirs = new Set(stored.flatMap(({ namespace }) => namespace ?? []));

@@ -51,7 +51,11 @@ async function findCluster({ clusters }: ApplyPorts, past: PastApply): Promise<C
   return refuse("no-such-cluster", `The cluster that ${past.request} changed is no longer configured.`, "");
 }
 
-async function planWayBack(ports: ApplyPorts, { cluster, past }: Pick<Rest, "cluster" | "past">, context: CommandContext): Promise<ApplyFacts | Refusal> {
+async function planWayBack(
+  ports: ApplyPorts,
+  { cluster, past }: Pick<Rest, "cluster" | "past">,
+  context: CommandContext,
+): Promise<ApplyFacts | Refusal> {
   const undo = await planUndo(ports, withApprovedReads(cluster, ports.appliedReleases), past);
   if (isRefusal(undo)) return undo;
 
@@ -67,7 +71,11 @@ async function planWayBack(ports: ApplyPorts, { cluster, past }: Pick<Rest, "clu
     entries,
     deleted,
     applied: { ...past.release, members, gone: [], undoes: past.request },
-    highlights: [...formatChangedSince(past, undo.changedSince), ...entries.flatMap(({ remark }) => remark ?? []), ...left],
+    highlights: [
+      ...formatChangedSince(past, undo.changedSince),
+      ...entries.flatMap(({ remark }) => remark ?? []),
+      ...left,
+    ],
     notes: [],
     unusedConfig: await ports.appliedReleases.unusedConfig(past.release, context),
   };

@@ -2,13 +2,13 @@
 
 import { sameJson } from "../../../core/json/digest.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import { valueAt } from "../../../kubernetes/edits.ts";
-import { listEdits } from "../patches/edits.ts";
-import { normalizeObject } from "../../../kubernetes/normalise.ts";
-import type { Written } from "../manifests/goals.ts";
 import { isOfKind, memberKey, type SavedWrite } from "../../../core/records/applied-release.ts";
 import type { Undo } from "../../../core/records/plan.ts";
+import { valueAt } from "../../../kubernetes/edits.ts";
+import { normalizeObject } from "../../../kubernetes/normalise.ts";
 import { judgeReversal } from "../../../kubernetes/reversal.ts";
+import type { Written } from "../manifests/goals.ts";
+import { listEdits } from "../patches/edits.ts";
 import { holdsDataReason, mayHoldData } from "./deletable.ts";
 import type { Kept } from "./in-use.ts";
 import { formatObjects } from "./wording.ts";
@@ -45,7 +45,9 @@ export function listSecretCopies({ hide }: Cluster, objects: readonly Written[])
     const shown = hidden[index];
     if (!live || !shown || shown === live) return false;
     const edits = listEdits(normalizeObject(live), normalizeObject(after ?? {}));
-    return edits.some(({ path, before }) => before !== undefined && !sameJson(before, valueAt(normalizeObject(shown), path)));
+    return edits.some(
+      ({ path, before }) => before !== undefined && !sameJson(before, valueAt(normalizeObject(shown), path)),
+    );
   };
   return objects.filter(losesCopy).map(({ ref }) => memberKey(ref));
 }
