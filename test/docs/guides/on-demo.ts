@@ -24,7 +24,8 @@ const checkout = { kind: "Deployment", namespace: "shop", name: "checkout" };
 const isUnderWay =
   / (is approved and starts now|is running|is written and being checked|is approved but on hold) \(r-\w+\)$/;
 const isOfWatch = /^(\/ops )?(un)?watch\b/;
-const hasWorked = / is done\b/;
+/** Each page ends by breaking checkout again, which overwrites its rollback. */
+const hasWorked = / (is|was) done\b/;
 
 export class DemoPlayer {
   readonly #demo: SignedInDemo;

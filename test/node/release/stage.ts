@@ -12,6 +12,9 @@ import { opsOptions } from "../../support/ops.ts";
 import { ana, ben, startBotEnv } from "../../support/test-env.ts";
 import { apply, createBotAccount } from "../bot.ts";
 
+/** After an undo, a patch of `managedFields` comes before the apply. Only the apply has further parameters. */
+const isTakeover = (uri: string): boolean => uri.endsWith("?fieldManager=kubectl");
+
 export async function startStage(t: TestContext) {
   const cluster = await startTestCluster();
   const addresses = { botPort: await freePort(), idpPort: await freePort() };
@@ -42,6 +45,7 @@ export async function startStage(t: TestContext) {
     return (await cluster.auditEvents())
       .filter(({ userAgent = "", responseStatus }) => userAgent.includes(`request/${id})`) && responseStatus.code < 300)
       .filter(({ verb, requestURI }) => verb !== "get" && !requestURI.includes("dryRun"))
+      .filter(({ requestURI }) => !isTakeover(requestURI))
       .map(({ verb, objectRef }) => `${verb} ${objectRef.resource}/${objectRef.name}`);
   }
 
