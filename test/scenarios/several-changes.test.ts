@@ -127,38 +127,37 @@ describe("several changes", { concurrency: 3 }, () => {
     assert.match(await sendCommand(env, ana, "diagnose shop/web"), /ConfigMap settings in shop was changed/);
   });
 
-  test("an apply of several objects offers the undo of the one that reaches the workload, though the cluster's clock was minutes ahead", async (t) => {
+  test("an apply of several objects offers the undo of all, though the cluster's clock was minutes ahead", async (t) => {
     const clockBehindMs = 3 * minuteMs;
     const { env, release } = await arrive(t, { clockBehindMs, window: "10m" });
     await release();
-    await applyAs(env, eve, [manifest("ConfigMap", "other", "new"), manifest("ConfigMap", "settings", "broken")]);
+    const file = [manifest("ConfigMap", "other", "new"), manifest("ConfigMap", "settings", "broken")];
+    const id = requestIn(lineOf(await applyAs(env, eve, file)));
     await env.stopBot();
     env.clock.jump(clockBehindMs);
     env.cluster.objects.backdate({ ...shop("settings"), kind: "ConfigMap" }, Date.now() - dayMs);
     crashOnePod(env, "web");
     await env.start();
-    const told = await waitForPost(env, "#general", /Trouble after.*Undo a part of/);
+    const told = await waitForPost(env, "#general", new RegExp(`Trouble after.*Undo ${id}`));
     assert.doesNotMatch(lineOf(told), /not shown here|was changed/);
-    const [label] = /Undo a part of r-\w{7}/.exec(lineOf(told));
-    const answer = await waitForEphemeral(env, eve, /!patch /, () => pressLabel(env, eve, told, label));
-    await sendCommand(env, eve, /!(patch .*)/.exec(lineOf(answer))[1]);
-    await waitForPost(env, "#general", /Patch.*settings.*is done and verified/);
-    const dataOf = (name) => env.cluster.objects.get({ ...shop(name), kind: "ConfigMap" }).data.MODE;
-    assert.deepEqual(["settings", "other"].map(dataOf), ["fast", "new"]);
+    await pressLabel(env, eve, told, `Undo ${id}`);
+    await waitForPost(env, "#general", new RegExp(`Undo of ${id}.*is done and verified`));
+    const dataOf = (name) => env.cluster.objects.get({ ...shop(name), kind: "ConfigMap" })?.data.MODE;
+    assert.deepEqual(["settings", "other"].map(dataOf), ["fast", undefined]);
   });
 
-  test("an apply offers to delete what it created, and spells no old value beside a Secret", async (t) => {
+  test("an apply offers its undo, unless that would show a value which has moved into a Secret", async (t) => {
     const { env } = await arrive(t);
     const value = "plain-looking-words";
     const card = await applyAs(env, eve, [manifest("ConfigMap", "one", value), manifest("ConfigMap", "two", "b")]);
-    assert.match(JSON.stringify(card), /delete \S+two \S+one --dry-run/);
+    assert.match(JSON.stringify(card), /undo r-\w+ --dry-run/);
     const moved = await applyAs(env, eve, [
       manifest("ConfigMap", "one", "gone"),
       manifest("Secret", "one", btoa(value)),
     ]);
     await env.stopBot();
     const { plan } = await withStore(env.directory, (store) => store.requests.get(requestIn(lineOf(moved))));
-    assert.deepEqual(plan.undo.offers, []);
+    assert.equal(plan.applied.hasUndo, false);
   });
 
   test("a NetworkPolicy from outside is named beside the release", async (t) => {
