@@ -140,7 +140,8 @@ describe("several changes", { concurrency: 3 }, () => {
     await env.start();
     const told = await waitForPost(env, "#general", new RegExp(`Trouble after.*Undo ${id}`));
     assert.doesNotMatch(lineOf(told), /not shown here|was changed/);
-    await pressLabel(env, eve, told, `Undo ${id}`);
+    const answer = await waitForEphemeral(env, eve, /!(undo|apply) /, () => pressLabel(env, eve, told, `Undo ${id}`));
+    await sendCommand(env, eve, /!((undo|apply) .*)/.exec(lineOf(answer))[1]);
     await waitForPost(env, "#general", new RegExp(`Undo of ${id}.*is done and verified`));
     const dataOf = (name) => env.cluster.objects.get({ ...shop(name), kind: "ConfigMap" })?.data.MODE;
     assert.deepEqual(["settings", "other"].map(dataOf), ["fast", undefined]);
