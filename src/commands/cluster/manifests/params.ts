@@ -1,8 +1,8 @@
 // The parameters of `apply`.
 
-import { parseRequestId, type RequestId } from "../../../core/ids.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { type ArgsOf, documentUnless, flag, onOff, parsedFlag } from "../../../core/verbs/params.ts";
+import { readRequestId } from "../../requests/find-request.ts";
 import { type ConflictMode, conflictModes } from "./apply-object.ts";
 
 const conflictsParam = {
@@ -24,13 +24,9 @@ function readRelease(text: string): string | Refusal {
   if (/^[a-z0-9][a-z0-9.-]{0,109}$/.test(text)) return text;
   return refuse(
     "bad-argument",
-    `“${text}” is no name for a release.`,
+    `“${text}” is not a valid name for a release.`,
     "Use lower-case letters, digits, dots and hyphens, as in --release shop-checkout",
   );
-}
-
-function readRequest(text: string): RequestId | Refusal {
-  return parseRequestId(text) ?? refuse("bad-argument", `“${text}” is no request id.`, "An id looks like r-4k7m2qx.");
 }
 
 export const applyParams = {
@@ -48,11 +44,11 @@ export const applyParams = {
   rerun: onOff("run the Jobs again that have succeeded with the same spec"),
   undo: parsedFlag(
     { usage: "REQUEST", summary: "take back what that request applied; the same as undo REQUEST" },
-    readRequest,
+    readRequestId,
   ),
   continue: parsedFlag(
     { usage: "REQUEST", summary: "apply the rest of a manifest whose request stopped" },
-    readRequest,
+    readRequestId,
   ),
 };
 
