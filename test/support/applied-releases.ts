@@ -37,10 +37,11 @@ export const claim = (name, storage = "1Gi") => ({
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } } },
 });
 
-/** `rules` come first in the demo's policy. */
-export async function startReleaseEnv(rules = "") {
-  const config = (text) =>
-    `${oneApproval(text).replace("  rules:\n", `  rules:\n${rules}`)}limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n`;
+/** `rules` come first in the demo's policy. `changes` says what its general rule covers. */
+export async function startReleaseEnv(rules = "", changes = "actions: change") {
+  const withRules = (text) =>
+    oneApproval(text).replace("{ actions: change,", `{ ${changes},`).replace("  rules:\n", `  rules:\n${rules}`);
+  const config = (text) => `${withRules(text)}limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n`;
   const imageTrouble = { [crashingImage]: "crash", [missingImage]: "missing" };
   const testEnv = await startLinkedTestEnv({ after }, { config, imageTrouble, crashBackOffMs: 50, rbac: rbacFlags });
   const { cluster, slack } = testEnv;
