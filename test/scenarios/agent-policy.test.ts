@@ -113,7 +113,10 @@ test("Guarantee (agents): An agent's manifest with a new Namespace is one plan, 
 apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata: {a: b}\n`;
   const apiGroup = "rbac.authorization.k8s.io";
   const role = { apiVersion: `${apiGroup}/v1`, metadata: { name: "lab" } };
-  const rules = [{ apiGroups: [""], resources: ["configmaps"], verbs: ["*"] }];
+  const rules = [
+    { apiGroups: [""], resources: ["configmaps"], verbs: ["*"] },
+    { apiGroups: ["*"], resources: ["*"], verbs: ["list"] },
+  ];
   const subjects = [{ apiGroup, kind: "User", name: "acme:ana@acme-robotics.example" }];
   testEnv.cluster.objects.put({ ...role, kind: "ClusterRole", rules });
   testEnv.cluster.objects.put({
