@@ -114,7 +114,9 @@ function judge(entry: ManifestObject, { policy, cluster, denialAt }: Judge): Jud
 
   const match = policy.rules.find(({ name }) => name === denial.rule)?.match;
   const workload = { ...place, kind: "deployment.apps", namespace: place.namespace ?? "default" };
-  return { ...entry, denial, isClosed: !(match && isChoice(match)) && denialAt(workload) === null };
+  // Some risks need a rule that names them, whatever the kind.
+  const isOfKind = denialAt(place) !== null && denialAt(workload) === null;
+  return { ...entry, denial, isClosed: !(match && isChoice(match)) && isOfKind };
 }
 
 /** A rule about namespaces also holds for a ClusterRoleBinding, and for a Namespace of such a name. */
