@@ -37,11 +37,11 @@ test("a release that succeeds prints the command that deletes what left its file
   assert.equal(offeredIn(out, "Delete what left the file"), "delete production:shop/configmap/left-b");
 });
 
-test("the steps of a replaced Job tell its deletion from its creation, and the undo names its kind", async () => {
+test("the steps of a replaced Job tell its deletion from its creation, and no undo is offered", async () => {
   const applyJob = (spec: object) =>
     runApproved(testEnv, "apply -f -", { stdin: JSON.stringify(job("twice", goodImage, spec)) });
   await applyJob({});
   const { all } = await applyJob({ activeDeadlineSeconds: 0 });
   assert.match(all, /job\/twice: written, Its deletion was accepted\.\n.*job\/twice: written, Written as approved/);
-  assert.match((await runApproved(testEnv, offeredIn(all, "Plan the undo"))).out, /done: Job twice is gone/);
+  assert.doesNotMatch(all, /Plan the undo/);
 });

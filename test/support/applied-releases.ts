@@ -60,7 +60,10 @@ export async function startReleaseEnv(rules = "", changes = "actions: change") {
   async function finish(card: Message) {
     const before = messageText(card);
     await approve(testEnv, ben, card);
-    return { id: idOf(card), card, before, end: await ended(card) };
+    const end = await ended(card);
+    // The result's message follows the card, and must not be taken for the next answer.
+    await testEnv.idle();
+    return { id: idOf(card), card, before, end };
   }
 
   return {
