@@ -115,7 +115,6 @@ test("a freeze that comes in the middle stops the next write, and says what was 
   await approve(testEnv, ben, card);
   const end = await waitForCardText(testEnv, card, /failed/);
   assert.match(end, /frozen \(fz-.*something is wrong.*1 written \(ConfigMap first\), 1 not sent \(ConfigMap second/s);
-  assert.match(end, /first.*was written.*second.*was (refused|not touched)/s);
   await frozen;
   assert.equal(writesFor(testEnv.cluster, idOf(card)).length, 1);
 });

@@ -42,13 +42,14 @@ export function applySteps(env: BotEnv, namespace = "shop") {
     const text = objects.map((object) => JSON.stringify(object).replaceAll('"shop"', `"${namespace}"`)).join("\n---\n");
     const answers = () => [...slack.ephemerals(ana), ...slack.messages("#general").filter(({ user }) => user !== ana)];
     const earlier = new Set(answers().map(({ ts }) => ts));
+    const known = new Set(JSON.stringify(slack.messages("#platform-approvals")).match(/r-\w{7}/g));
     const fileIds = [slack.as(ana).upload("all.yaml", text).id];
     await slack.as(ana).say("#general", `<@${slack.botUser}> apply ${flags}`.trim(), { fileIds });
 
-    // The result of an earlier request may still come, in the thread of its own mention.
-    const thread = slack.messages("#general").findLast(({ user }) => user === ana)?.ts;
-    const isAnswer = ({ ts, threadTs = thread, text }: Message) =>
-      !earlier.has(ts) && threadTs === thread && !/takes a little longer/.test(text);
+    // The result of an earlier request may still come. Its text names that request first.
+    const isLate = ({ text }: Message) => known.has(/r-\w{7}/.exec(text)?.[0]) && !/waits/.test(text);
+    const isAnswer = (message: Message) =>
+      !earlier.has(message.ts) && !isLate(message) && !/takes a little longer/.test(message.text);
     return messageText(await slack.waitUntil(() => answers().find(isAnswer), "the answer to apply", 60_000));
   }
 
