@@ -22,6 +22,8 @@ export function isTag(text: string): boolean {
   return /^\*\*\*(?: \([0-9a-f]{12}\))?$/.test(text);
 }
 
+export const findTags = (text: string): readonly string[] => text.match(/\*\*\* \([0-9a-f]{12}\)/g) ?? [];
+
 /**
  * A core/v1 Secret with tags for values, and its last-applied annotation emptied; anything else as it is. `data` and
  * `stringData` of the same value have the same tag. Tagging twice tags the tags.

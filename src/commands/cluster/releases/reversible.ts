@@ -1,14 +1,12 @@
 // Says which writes of a release an undo can take back, from the writes alone.
 
-import { sameJson } from "../../../core/json/digest.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isOfKind, memberKey, type SavedWrite } from "../../../core/records/applied-release.ts";
 import type { Undo } from "../../../core/records/plan.ts";
-import { valueAt } from "../../../kubernetes/edits.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
+import { findTags } from "../../../kubernetes/redact.ts";
 import { judgeReversal } from "../../../kubernetes/reversal.ts";
 import type { Written } from "../manifests/goals.ts";
-import { listEdits } from "../patches/edits.ts";
 import { holdsDataReason, mayHoldData } from "./deletable.ts";
 import type { Kept } from "./in-use.ts";
 import { formatObjects } from "./wording.ts";
@@ -38,18 +36,17 @@ export function findObstacle(write: SavedWrite): string | null {
   return reversal.kind === "refused" ? reversal.why : null;
 }
 
-/** Returns the keys of those that lose a field whose value the card hides because a Secret of the same plan holds it. */
+/**
+ * Returns the keys of those that lose their last copy of a value that a Secret of the same plan holds. The undo reads no
+ * Secret, so its card would show that value. One that the object keeps, such as a container's name, is no secret of it.
+ */
 export function listSecretCopies({ hide }: Cluster, objects: readonly Written[]): readonly string[] {
-  const hidden = hide(objects.map(({ live }) => live));
-  const losesCopy = ({ live, after }: Written, index: number): boolean => {
-    const shown = hidden[index];
-    if (!live || !shown || shown === live) return false;
-    const edits = listEdits(normalizeObject(live), normalizeObject(after ?? {}));
-    return edits.some(
-      ({ path, before }) => before !== undefined && !sameJson(before, valueAt(normalizeObject(shown), path)),
-    );
-  };
-  return objects.filter(losesCopy).map(({ ref }) => memberKey(ref));
+  const sides = objects.map(({ live, after }) => [live, after].map((side) => side && normalizeObject(side)));
+  const hidden = hide(sides.flat().map((side) => side ?? null));
+  const tagsAt = (index: number): ReadonlySet<string> => new Set(findTags(JSON.stringify(hidden[index])));
+  return objects
+    .filter((_, index) => !tagsAt(2 * index).isSubsetOf(tagsAt(2 * index + 1)))
+    .map(({ ref }) => memberKey(ref));
 }
 
 export const jobsRemark = "What a Job did, such as a migration, is not taken back.";
