@@ -40,7 +40,15 @@ import { takeRotatedSecrets } from "./init/rotate.ts";
 import type { InitContext } from "./init/run.ts";
 import { addSignIn } from "./init/sign-in.ts";
 import { appLink, askChannels, askPeople, openWorkspace, prepareChannels, type Workspace } from "./init/slack.ts";
-import { firstCommand, formatCliCommand, type InitResult, rbacSteps, startSteps, upToDateText } from "./init/steps.ts";
+import {
+  firstCommand,
+  formatCliCommand,
+  type InitResult,
+  namespaceSteps,
+  rbacSteps,
+  startSteps,
+  upToDateText,
+} from "./init/steps.ts";
 import { addWebPage } from "./init/web.ts";
 import { runbookFilesBeside } from "./runbook-directory.ts";
 import { configFile, readConfig } from "./settings.ts";
@@ -291,7 +299,7 @@ function refuseLostSecrets({ values }: Draft, envText: string): void {
 async function finish(questions: Questions, written: InitResult, env: NodeJS.ProcessEnv): Promise<number> {
   const { draft } = written;
   const isLocal = draft.values === null;
-  let rbac = rbacSteps(written);
+  let rbac: readonly string[] = [...namespaceSteps(written), ...rbacSteps(written)];
   if (isLocal && questions.isInteractive && rbac.length > 0 && !draft.addsSignIn) {
     questions.print(`\n${rbac.join("\n")}\n`);
     const isApplied = await questions

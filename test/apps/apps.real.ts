@@ -16,7 +16,10 @@ test("after init, apps go out, take their next version and come back", async () 
   assert.match(stdout, /^plain +verified +verified +verified$/m);
   assert.match(stdout, /^privileged +denied +- +-$/m);
   assert.match(stdout, /^with-role +verified after a command +verified +verified$/m);
-  assert.match(stdout, /^with-role: countersign init --add kind roles\.rbac\.authorization\.k8s\.io$/m);
+  assert.match(
+    stdout,
+    /^with-role: countersign init --add kind roles\.rbac\.authorization\.k8s\.io --namespaces queue$/m,
+  );
   assert.match(stdout, /Of 3 apps: 1 by default, 1 after the printed command, 1 denied on purpose, 0 failed\./);
   assert.match(stdout, /Of the 2 installed: 2 took the next version, and 2 came back\./);
 });

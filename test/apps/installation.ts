@@ -45,7 +45,8 @@ export async function install(stack: AsyncDisposableStack, apps: readonly App[],
     const { stdout } = await shell(command).catch((error) => error);
     if (!/^Next:$|^All files are up to date/m.test(stdout)) throw new Error(`${command} printed no steps:\n${stdout}`);
     log(`$ ${command}\n${stdout}`);
-    for (const [step] of stdout.matchAll(/(?<=^ +)kubectl .*apply -f rbac-\S+$/gm)) await shell(step);
+    for (const [step] of stdout.matchAll(/(?<=^ +)kubectl .*(?:apply -f rbac-|create namespace )\S+$/gm))
+      await shell(step);
     return stdout;
   }
   const shell = (command: string) =>

@@ -195,7 +195,7 @@ test("init --add kind", async (t) => {
     for (const [words, message] of [
       ["", /--kinds is missing/],
       ["widgets", /finds no kind “widgets”/],
-      ["role --namespaces nowhere", /has no namespace “nowhere”/],
+      ["role --namespaces No_where", /“No_where” can't be the name of a namespace/],
       ["secret --namespaces kube-system", /kube-system is protected/],
     ] as const)
       assert.match((await env.init(`--overwrite --add kind ${words}`.trim().split(" "))).err, message);
@@ -224,6 +224,14 @@ test("init --add kind", async (t) => {
       ["apply", `default/${role}`, approved],
       ["delete", `default/${role}`, approved],
     ]);
+  });
+
+  await t.test("a namespace that does not exist yet is created before the RBAC, and no other is opened", async () => {
+    const out = await init(env, "--add kind podtemplate --namespaces shop,soon");
+    assert.match(out, /kubectl .*create namespace soon\n[\s\S]*helm .*rbac\.objects/);
+    assert.doesNotMatch(out, /create namespace shop/);
+    const scopes = rightsOn(env, "countersign", "podtemplates").filter((right) => right.endsWith("patch"));
+    assert.deepEqual(scopes, ["shop patch", "soon patch"]);
   });
 
   await t.test("it takes cluster-scoped kinds, and custom ones that the cluster lacks", async () => {

@@ -94,7 +94,17 @@ test("kinds that are closed after init", async (t) => {
     );
     assert.match(answer, /ClusterRoleBinding part: This could reach kube-system/);
     assert.match(answer, /Deployment agent: A workload may not gain privileges/);
-    assert.equal(printedCommand(answer), `init --add kind rolebindings.${rbacGroup}`);
+    assert.equal(printedCommand(answer), `init --add kind rolebindings.${rbacGroup} --namespaces part`);
+  });
+
+  await t.test("the labels of a new namespace need the right to change it, once the admin has created it", async () => {
+    const metadata = { name: "part", labels: { team: "shop" } };
+    const labelled = { ...object("v1", "Namespace"), metadata };
+    const template = object("v1", "PodTemplate", { template: { spec: podOf() } }, "part");
+    assert.equal(
+      printedCommand(await send(labelled, template)),
+      "init --add kind podtemplates namespaces --namespaces part",
+    );
   });
 
   await t.test("a denial for privileges names the workload among the objects of a manifest", async () => {

@@ -8,13 +8,7 @@ import { visible } from "../../core/text/visible.ts";
 import { UsageError } from "../args.ts";
 import { protectedNamespacesOf } from "./app-namespaces.ts";
 import { addPrivilegesRule, askClusters, jobScope } from "./jobs.ts";
-import {
-  addAdmissionPolicy,
-  addKindRights,
-  existingNamespaces,
-  savedRbacOptions,
-  type WantedKinds,
-} from "./kind-rights.ts";
+import { addAdmissionPolicy, addKindRights, savedRbacOptions, type WantedKinds } from "./kind-rights.ts";
 import { addKindRules, type OpenedKind } from "./kind-rules.ts";
 import { detectStartingPolicy, requireSignedInApprovers, rulesPath } from "./policies.ts";
 import { resolveKinds } from "./resolve-kind.ts";
@@ -59,13 +53,12 @@ function addRules(run: InitContext, cluster: string, { kinds, namespaces }: Want
 
 function assertBindable({ draft }: InitContext, cluster: string, namespaces: readonly string[]): void {
   if (namespaces.length === 0) throw new UsageError("--namespaces is empty. Example: --namespaces shop,payments");
-  const existing = existingNamespaces(draft, cluster);
   const covered = savedRbacOptions(draft, cluster).namespaces;
   for (const namespace of namespaces) {
     if (matchesAnyWildcard(protectedNamespacesOf(draft, cluster), namespace))
       throw new UsageError(`The namespace ${visible(namespace)} is protected, so no kind is opened there.`);
-    if (!/^[a-z0-9-]+$/.test(namespace) || existing?.includes(namespace) === false)
-      throw new UsageError(`${cluster} has no namespace “${visible(namespace)}”, and a RoleBinding needs one.`);
+    if (!/^[a-z0-9-]+$/.test(namespace))
+      throw new UsageError(`“${visible(namespace)}” can't be the name of a namespace. Example: --namespaces shop`);
     if (covered?.includes(namespace) === false)
       throw new UsageError(
         `The bot's RBAC does not cover ${namespace}. First run: countersign rbac --cluster ${cluster} --write --namespaces ${[...covered, namespace].join()}`,

@@ -9,6 +9,7 @@ import {
   describeThiefGain,
   formatAddedKind,
   isInOneNamespace,
+  parseAddedKind,
 } from "../../kubernetes/added-kinds.ts";
 import { botUserName } from "../../kubernetes/grants/removers.ts";
 import { hasAdmissionPolicies } from "../../kubernetes/server-version.ts";
@@ -91,4 +92,12 @@ function formatGain(kind: AddedKind, group: readonly AddedKind[]): string {
 export function existingNamespaces(draft: Draft, cluster: string): readonly string[] | null {
   const namespaces = clusterSurvey(draft, cluster)?.namespaces ?? null;
   return namespaces?.map((namespace) => textAt(namespace, "metadata", "name")) ?? null;
+}
+
+/** The namespaces in which this run opens kinds, and which the cluster does not have. */
+export function missingNamespaces(draft: Draft, cluster: string): readonly string[] {
+  const existing = existingNamespaces(draft, cluster);
+  const added = (draft.rbacAdditions.get(cluster)?.addedKinds ?? []).flatMap((text) => parseAddedKind(text) ?? []);
+  const scopes = new Set(added.filter(isInOneNamespace).map(({ scope }) => scope));
+  return [...scopes].filter((namespace) => existing?.includes(namespace) === false);
 }

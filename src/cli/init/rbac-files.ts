@@ -41,6 +41,7 @@ function changedOptions(draft: Draft, cluster: string): RbacAdditions {
   // A RoleBinding in a namespace that was deleted would fail the whole installation.
   const existing = existingNamespaces(draft, cluster);
   const addedKinds = union("addedKinds").filter((text) => {
+    if (added.addedKinds?.includes(text)) return true;
     const kind = parseAddedKind(text);
     return kind === null || existing === null || !isInOneNamespace(kind) || existing.includes(kind.scope);
   });

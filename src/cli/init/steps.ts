@@ -7,6 +7,7 @@ import { shellWord } from "../output.ts";
 import { applySecretCommand, botNamespace, clusterRbacFile, commandPrefix, homeCluster } from "./cluster-setup.ts";
 import { type Draft, pathBesideConfig, secretName } from "./draft.ts";
 import { type Build, chartReference, imageSteps } from "./image.ts";
+import { missingNamespaces } from "./kind-rights.ts";
 import { podKubeconfigName, podKubeconfigSecret } from "./pod-access.ts";
 import { storageSteps } from "./storage.ts";
 
@@ -43,6 +44,15 @@ export function rbacSteps(result: InitResult): readonly string[] {
   const message = "Read the summary at the top of the RBAC, and apply it as the cluster's admin";
   if (commands.length === 0) return [];
   return [formatStep(draft.addsSignIn ? `${message}, right after the approval:` : `${message}:`, commands)];
+}
+
+/** The RBAC file does not hold them, since deleting that file's objects would then delete an app. */
+export function namespaceSteps({ draft, config }: InitResult): readonly string[] {
+  const commands = config.clusters.flatMap(({ name }) =>
+    missingNamespaces(draft, name).map((one) => `${commandPrefix("kubectl", draft, name)} create namespace ${one}`),
+  );
+  const message = "The RBAC has RoleBindings in namespaces that do not exist yet. Check their names, and create them:";
+  return commands.length === 0 ? [] : [formatStep(message, commands)];
 }
 
 export function startSteps(result: InitResult, env: NodeJS.ProcessEnv): readonly string[] {

@@ -4,6 +4,7 @@ import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { toQuestion } from "../../approvals/policy/question.ts";
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { objectPlace } from "../../changes/object-places.ts";
+import { mapAt } from "../../core/json/json.ts";
 import { kindTitle, resourceName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
@@ -69,7 +70,11 @@ export async function explainClosedKinds(
   const isSaid = judged.some(({ denial }) => denial?.reason === otherErrors);
   const others = [...formatDenied(judged), ...(isSaid ? [] : [otherErrors])];
   const message = `The manifest has kinds that are closed in ${cluster.info.name}: ${formatList(kinds, kinds.length)}.`;
-  const words = [...kinds, ...(await namespacesFlag(cluster, closed))];
+  const namespaces = await listNamespaces(cluster, closed);
+  // The admin creates a missing namespace for the RoleBindings, so the manifest's labels then change an existing one.
+  const isPatched = objects.some((entry) => isLabelledNamespace(entry) && namespaces.includes(entry.object.name));
+  const words = [...new Set([...kinds, ...(isPatched ? ["namespaces"] : [])])];
+  if (namespaces.length > 0) words.push("--namespaces", namespaces.join());
   if (deps.clusters.all().length > 1) words.push("--clusters", cluster.info.name);
   return refuse(
     code,
@@ -125,14 +130,17 @@ function isChoice(match: Match): boolean {
   return lists.some((list) => list.length > 0) || /\bkind\b/.test(match.if?.expression ?? "");
 }
 
-/** The narrowest rights are bound in the objects' namespaces, which must exist for that. */
-async function namespacesFlag(cluster: Cluster, closed: readonly ManifestObject[]): Promise<readonly string[]> {
+/** The narrowest rights are bound in the objects' namespaces. A new Namespace alone needs no right in it. */
+async function listNamespaces(cluster: Cluster, closed: readonly ManifestObject[]): Promise<readonly string[]> {
   const existing = await cluster.namespaces();
-  if (isRefusal(existing)) return [];
-
   const used = closed.flatMap(({ object }) => object.namespace ?? []);
   const written = closed.flatMap(({ object }) => (resourceName(object) === "namespaces" ? object.name : []));
-  const namespaces = [...new Set([...used, ...written.filter((name) => existing.includes(name))])];
-  const canBind = namespaces.length > 0 && namespaces.every((namespace) => existing.includes(namespace));
-  return canBind ? ["--namespaces", namespaces.join()] : [];
+  return [...new Set([...used, ...written.filter((name) => !isRefusal(existing) && existing.includes(name))])];
+}
+
+function isLabelledNamespace({ object, change }: ManifestObject): boolean {
+  if (resourceName(object) !== "namespaces") return false;
+
+  const keys = ["labels", "annotations"].flatMap((part) => Object.keys(mapAt(change?.after, "metadata", part)));
+  return keys.some((key) => key !== "kubernetes.io/metadata.name");
 }
