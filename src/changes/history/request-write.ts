@@ -101,7 +101,7 @@ function findEffect(change: PreviewedChange, fields: readonly string[], checked?
 function summarize(request: Request, checked?: CheckedWorkload, own?: PreviewedChange): WriteRequest {
   const { id, state, plan, undoes, afterChange } = request;
   const before = checked?.before;
-  const reverts = plan.returns?.request ?? undoes?.request;
+  const reverts = plan.returns?.request ?? undoes?.request ?? plan.applied?.undoes;
   const hadTrouble = !before || before.ready === 0 || before.restarting + before.stuck > 0 || !!before.troubles?.length;
   const changes = allObjectChanges(plan.changes);
   const names = [...new Set([...changes, ...(afterChange?.workloads ?? [])].map(({ object }) => object.name))];

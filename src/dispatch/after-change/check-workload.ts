@@ -42,7 +42,7 @@ export async function checkWorkload(
 ): Promise<WorkloadCheck> {
   const { request, moment } = context;
   const { object } = workload;
-  const { reading, found } = await readWorkload(deps, workload, { ...context, isScale: request.plan.verb === "scale" });
+  const { reading, found } = await readWorkload(deps, workload, context);
   const alone = { object, reading, finding: judgeWorkload(reading, moment), suspects: [] };
   if (found === undefined) return { ...alone, standing: "holds" };
   const { live, cluster } = found;

@@ -12,17 +12,19 @@ import type { CheckTiming } from "./finding.ts";
 import { listAll } from "./pods.ts";
 import { findTrouble } from "./signs.ts";
 
-/** Returns null if the namespace's pods can't be read. */
+/** `changed` has the request's other workloads too. Returns null if the namespace's pods can't be read. */
 export async function areNeighboursFailing(
   cluster: Cluster,
-  object: ObjectRef,
+  { object, changed }: { readonly object: ObjectRef; readonly changed: readonly ObjectRef[] },
   moment: CheckTiming,
 ): Promise<boolean | null> {
   const pods = await listAll(cluster, "pods", { namespace: object.namespace });
   if (isRefusal(pods)) return null;
+  const own = [object, ...changed]
+    .filter(({ cluster, namespace }) => cluster === object.cluster && namespace === object.namespace)
+    .map(({ kind, name }) => `${kind.kind}/${name}`);
   const isOther = (owner: string): boolean =>
-    /^(?:Deployment|StatefulSet|DaemonSet|Rollout|Cluster)\//.test(owner) &&
-    owner !== `${object.kind.kind}/${object.name}`;
+    /^(?:Deployment|StatefulSet|DaemonSet|Rollout|Cluster)\//.test(owner) && !own.includes(owner);
   return pods.some((pod) => isActivePod(pod) && isOther(podWorkloadKey(pod)) && hasBegunToFail(pod, moment));
 }
 

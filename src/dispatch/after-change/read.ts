@@ -5,6 +5,7 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { CheckedWorkload } from "../../core/records/after-change.ts";
+import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { mayRead } from "../decide/may-read.ts";
 import type { Deps } from "../deps.ts";
@@ -31,9 +32,10 @@ const unreadReason = ({ code }: Refusal): string =>
 export async function readWorkload(
   deps: Deps,
   workload: CheckedWorkload,
-  { person, moment, isScale }: { readonly person: Person; readonly moment: CheckTiming; readonly isScale: boolean },
+  { person, moment, request }: { readonly person: Person; readonly moment: CheckTiming; readonly request: Request },
 ): Promise<WorkloadRead> {
   const { object, before } = workload;
+  const isScale = request.plan.verb === "scale";
   // Without the object, the metrics can't be attributed to this change.
   const unread = (why: string): WorkloadRead => ({
     reading: { name: object.name, before, pods: why, metrics: { kind: "missing", why } },
@@ -60,7 +62,9 @@ export async function readWorkload(
     judgeWorkload(alone, { ...moment, hasOtherCause: false }).kind === "worse" || hasFailedByItself(alone, moment);
   const scope = { kind: "namespace", namespace: object.namespace ?? "" } as const;
   const hasFailingPods = moment.isFinal && !!deps.clusters.get(object.cluster)?.overview(scope)?.troubled.length;
-  const reading = isBlamed || hasFailingPods ? withPods(await areNeighboursFailing(cluster, object, moment)) : alone;
+  const changed = request.afterChange?.workloads.map((one) => one.object) ?? [];
+  const reading =
+    isBlamed || hasFailingPods ? withPods(await areNeighboursFailing(cluster, { object, changed }, moment)) : alone;
   // Read last, so that a later change is seen before anything that it caused.
   const readAt = deps.clock.now();
   const live = await cluster.read(object);

@@ -56,12 +56,13 @@ export async function listSuspects(
     const request = write.request && (await deps.store.requests.get(write.request.id));
     if (!request) return { ...base, title: outsideTitle(write), shownIn: [] };
     const holds = history !== undefined && judgeHistory(history).standing(request.id).kind === "holds";
+    const isUndone = history?.writes.some((later) => later.request?.reverts === request.id && later.request.isDone);
     return {
       ...base,
       title: request.plan.title,
       ...(write === cause && { isCause: true }),
       userId: request.requester.userId,
-      ...(holds && findUndo(deps, request)),
+      ...(holds && !isUndone && findUndo(deps, request)),
       shownIn: isApprovedWithRun(request) ? [] : [request.card.channelId, request.askedIn.channelId],
     };
   });
