@@ -43,10 +43,12 @@ export function findObstacle(write: SavedWrite): string | null {
 export function listSecretCopies({ hide }: Cluster, objects: readonly Written[]): readonly string[] {
   const sides = objects.map(({ live, after }) => [live, after].map((side) => side && normalizeObject(side)));
   const hidden = hide(sides.flat().map((side) => side ?? null));
-  const tagsAt = (index: number): ReadonlySet<string> => new Set(findTags(JSON.stringify(hidden[index])));
-  return objects
-    .filter((_, index) => !tagsAt(2 * index).isSubsetOf(tagsAt(2 * index + 1)))
-    .map(({ ref }) => memberKey(ref));
+  const tagsAt = (index: number): readonly string[] => findTags(JSON.stringify(hidden[index]));
+  const losesCopy = (_: Written, index: number): boolean => {
+    const kept = new Set(tagsAt(2 * index + 1));
+    return tagsAt(2 * index).some((tag) => !kept.has(tag));
+  };
+  return objects.filter(losesCopy).map(({ ref }) => memberKey(ref));
 }
 
 export const jobsRemark = "What a Job did, such as a migration, is not taken back.";
