@@ -32,6 +32,7 @@ export function initFolder(t: TestContext, env: BotEnv, kubeconfig: string) {
       return out;
     },
     rbac: (): string => readFileSync(join(folder, "rbac-production.yaml"), "utf8"),
+    read: (name: string): string => readFileSync(join(folder, name), "utf8"),
     readConfig,
     writeConfig: (config: object): void => writeFileSync(configFile, stringify(config)),
     /** An empty store accepts the configuration without an approval. */
