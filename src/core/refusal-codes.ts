@@ -35,6 +35,7 @@ export const refusalCodes = {
   "already-so": "There is nothing to change.",
   "job-running": "A manifest would replace a Job that has not finished.",
   "no-saved-copy": "The bot has no copy of what that request replaced, or of its manifest.",
+  "no-undo-by-id": "`undo REQUEST` takes back only an `apply` or a write of SQL.",
   "no-exact-undo": "The bot can't undo the change by itself, and `--undo-if-worse` or a rule asks for that.",
   paused: "The rollout is paused.",
   "owner-reverts": "Argo CD or Flux would revert the change.",

@@ -79,7 +79,12 @@ function player({ env }) {
 
   async function type(user, text, { channel = "#general", manifest } = {}) {
     const before = slack.ephemerals(user).length;
+    const posted = () => slack.messages(channel).length;
+    const postedBefore = posted();
     await slack.as(user).command(channel, "/ops", text);
+    // The bot is idle while the database works.
+    const isAnswered = () => slack.ephemerals(user).length > before || posted() > postedBefore;
+    await slack.waitUntil(() => (isAnswered() ? true : slack.openModalOf(user)), `an answer to ${text}`, 60_000);
     await env.idle();
     const outcome = manifest && (await slack.as(user).submit({ manifest: JSON.stringify(listOf(...manifest)) }));
     await env.idle();
@@ -140,8 +145,8 @@ test("Guarantee (secrets): After init's default answers, no planted secret is in
   for (const change of ["restart billing", "set image billing app=registry.example/billing:v3", "rollback billing"])
     await complete(change, { channel });
   await complete("set env billing LEVEL=debug");
-  await type(ana, "sql orders -- SELECT * FROM orders");
-  await type(ana, "sql orders -- SELECT card_in_lower_case FROM orders");
+  await play("sql orders -- SELECT * FROM orders");
+  await play("sql orders -- SELECT card_in_lower_case FROM orders");
   const deleted = await complete(removal, { channel });
   await complete(`undo ${deleted}`);
   await complete("delete shop/deployment/billing");

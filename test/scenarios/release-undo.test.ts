@@ -51,6 +51,12 @@ test("Guarantee (execution): One undo restores every object of an apply, and del
   assert.deepEqual(get("ConfigMap", "menu").data, { HOST: "db" });
 });
 
+test("the id of another kind of request leads to its card", async () => {
+  await release([workload("stall")]);
+  const { id } = await run("scale shop/stall 2");
+  assert.match(await type(`undo ${id}`), new RegExp(`Only an apply or a write of SQL .*/ops request ${id}`, "s"));
+});
+
 test("an older undo names the later requests and fields, and keeps the fields that its request did not write", async () => {
   const first = await release([workload("bar")]);
   const second = await release([workload("bar", nextImage, { env: [{ name: "NEW", value: "1" }] })]);

@@ -19,10 +19,15 @@ export async function respell(
   parsed: Parsed | Refusal,
 ): Promise<{ readonly input: CommandInput; readonly parsed: Parsed | Refusal }> {
   const text = await findSpelling(deps, input, parsed);
+  if (isRefusal(text)) return { input, parsed: text };
   return text === null ? { input, parsed } : { input: { ...input, text }, parsed: parse(text, deps.verbs) };
 }
 
-function findSpelling(deps: RespellDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<string | null> | null {
+function findSpelling(
+  deps: RespellDeps,
+  input: CommandInput,
+  parsed: Parsed | Refusal,
+): Promise<string | Refusal | null> | null {
   if (!isRefusal(parsed) && ["undo", "rollback"].includes(parsed.action.name)) return spellUndo(deps, input, parsed);
 
   const isUnknown = isRefusal(parsed) && parsed.code === "no-such-verb";

@@ -4,18 +4,19 @@ import { parseRequestId } from "../../core/ids.ts";
 import type { CommandInput } from "../../core/ports/surface.ts";
 import type { Request } from "../../core/records/request.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import { findSqlWrite } from "../../core/sql/write.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
 
 const undoOfRequest = /\b(?:undo|rollback)\s+`?(r-\w+)`?(?=\s|$)/i;
 
-/** Returns null if the line names no request that has such a command. */
+/** Returns null if the line names no request that is known here. */
 export async function spellUndo(
   { store }: Pick<Deps, "store">,
   { text, origin }: CommandInput,
   parsed: Parsed,
-): Promise<string | null> {
+): Promise<string | Refusal | null> {
   const [, typed] = undoOfRequest.exec(text) ?? [];
   const id = typed !== undefined && typed === parsed.typed.target ? parseRequestId(typed) : null;
   if (id === null) return null;
@@ -23,8 +24,15 @@ export async function spellUndo(
   const request = await store.requests.get(id);
   const privateTo = (await store.incidents.privateIncidentsFor([id])).get(id);
   const isVisible = privateTo === undefined || privateTo === (await store.incidents.inChannel(origin.channelId))?.id;
-  const command = request !== null && isVisible ? findUndoCommand(request) : null;
-  return command === null ? null : text.replace(undoOfRequest, command);
+  if (request === null || !isVisible) return null;
+
+  const command = findUndoCommand(request);
+  if (command !== null) return text.replace(undoOfRequest, command);
+  return refuse(
+    "no-undo-by-id",
+    `Only an apply or a write of SQL is undone by its id, and ${id} is neither.`,
+    `If it has an undo, its card has the button: \`/ops request ${id}\``,
+  );
 }
 
 function findUndoCommand({ id, invocation, plan }: Request): string | null {
