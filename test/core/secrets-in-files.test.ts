@@ -64,7 +64,7 @@ test("a stored value that looks random is hidden under any name", () => {
 
 test("digests, ids, tags, names and references stay readable", () => {
   const texts = [
-    `pinned ${hash("sha1", "a")} ${hash("sha256", "a")} sha256-${hash("sha256", "a", "base64")}`,
+    `commit ${hash("sha1", "a")} digest ${hash("sha256", "a")} sha256-${hash("sha256", "a", "base64")}`,
     `clientId = ${random}\nchecksum: ${hash("md5", "a")}\n<add key="TenantId" value="${random}" />`,
     "3f2b8c1e-9d4a-4e7b-a1c6-5e8f0d2b7a94 01ARZ3NDEKTSV4RRFFQ69G5FAV checkout-7d9f8b6c5d-x2k4q",
     "shop/app:v1.2.3-rc1-g9f8e7d6 ECDHE-RSA-AES128-GCM-SHA256:!aNULL:!MD5 -XX:+UseG1GC -XX:G1HeapRegionSize=8m",

@@ -1,6 +1,7 @@
 // Masks objects for display. It hides more of what a cluster stores than of what a requester wrote, which approvers must read.
 import type { Steps } from "../async/steps.ts";
 import type { Json } from "../json/json.ts";
+import { barePasswordSpans } from "./bare-addresses.ts";
 import { formatSpans } from "./file-formats.ts";
 import { isRandom, randomSpans } from "./random-values.ts";
 import { commandStart, isMessage } from "./readable-values.ts";
@@ -64,8 +65,11 @@ export function leafMask(mask: Mask, isStored: IsStored): MaskLeaf {
       shape === "private key" && commandStart(secret) !== -1 && isStored(secret, name) ? mask(secret, shape) : secret;
     const rest = maskSpans(whole, passphrases, hide);
     const text = maskText(rest.includes("PRIVATE KEY") ? maskShapes(rest, maskKey) : rest, "display", mask);
+    const logins = barePasswordSpans(text, /^[A-Z][A-Z\d_]*$/.test(name) ? "variable" : "text");
     const spans = [
-      ...[...formatSpans(text)].filter((span) => isInert(text.slice(span.start, span.end)) || isStoredAt(text, span)),
+      ...[...formatSpans(text), ...logins].filter(
+        (span) => isInert(text.slice(span.start, span.end)) || isStoredAt(text, span),
+      ),
       ...[...randomSpans(text, name)].filter((span) => isStoredAt(text, span)),
     ].sort((a, b) => a.start - b.start || b.end - a.end);
     return maskSpans(text, spans, hide);

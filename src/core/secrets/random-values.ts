@@ -3,13 +3,25 @@ import { toSnakeCase } from "./secret-names.ts";
 import type { Span } from "./secret-spans.ts";
 
 const publicName =
-  /(?:^|_)(?:[gu]{0,2}id|sha\d*|md5|digest|checksum|hash|etag|integrity|fingerprint|thumbprint|commit|rev|revision|version|release|build|tag|ref|image|name|namespace|host|hostname|bucket|arn|handle|serial|cipher|ca|ca_bundle|crt|cert|certificate|authority|pub|pub(?:lic)?_?key|site_?key)s?_(?:data_)?$/;
+  /(?:^|_)(?:[gu]{0,2}id|sha\d*|md5|digest|checksum|hash|etag|integrity|fingerprint|thumbprint|commit|rev|revision|version|release|build|trace|traceparent|tag|ref|image|name|namespace|host|hostname|bucket|arn|handle|serial|cipher|ca|ca_bundle|crt|cert|certificate|authority|pub|pub(?:lic)?_?key|site_?key)s?_(?:data_)?$/;
 const isPublicName = (name: string): boolean => /^checksum\//.test(name) || publicName.test(toSnakeCase(name));
 
 /** The first alternatives pass over what is public. Only the group is judged. */
 const candidates =
   /-----BEGIN (?:CERTIFICATE|[A-Z ]{0,8}PUBLIC KEY)[A-Z ]{0,10}-----[^-]*|(?:\b(?:sha|SHA)\d{1,3}[:=-]|;base64,|AAAA[BCE][23]|LS0tLS1CRUdJTiBDRVJU)[\w+/]+|([\w+/!#$%^@-][\w+/!#$%^*@-]{11,}(?<!\*)={0,2})/g;
 const nameBefore = /([\w./-]{1,60})["'\]]{0,2}(?:\s+value)?[\s=:>,("']{1,20}$/;
+
+/** The lengths of a commit and of a SHA-256. `openssl rand -hex` gives them too, so the words before one decide. */
+export const hasDigestLength = (value: string): boolean => /^(?:[\da-f]{40}|[\da-f]{64})$/.test(value);
+const digestWord =
+  /(?:commits?|sha\d*|hash|git|head|checkout|tree|blob|raw|archive|--hard|container|sandbox|(?:containerd|docker|cri-o):\/)[\s"'=:/-]{0,4}$|\.git[#@]$|githubusercontent\.com\/[\w./-]+$/i;
+/** Controllers and pipelines write sentences about commits and containers there. */
+const reportName = /(?:message|change-cause)$/i;
+
+function isDigest(text: string, { start, end }: Span, name: string): boolean {
+  if (!hasDigestLength(text.slice(start, end))) return false;
+  return reportName.test(name) || digestWord.test(start === 0 ? name : text.slice(Math.max(0, start - 120), start));
+}
 
 /** `name` is that of the whole text. */
 export function* randomSpans(text: string, name: string): Iterable<Span> {
@@ -20,6 +32,7 @@ export function* randomSpans(text: string, name: string): Iterable<Span> {
     for (const part of parts) {
       const [start, end] = [index + part.index, index + part.index + part[0].length];
       if (!isRandom(part[0]) || /^(?:-\d{1,12})?\.[a-z][a-z\d-]{1,20}\b/.test(text.slice(end, end + 40))) continue;
+      if (isDigest(text, { start, end }, name)) continue;
       const before = text.slice(Math.max(0, index - 60), index);
       const isImageTag = /\w\/[\w.-]+:$/.test(before);
       if (!isImageTag && !isPublicName(nameBefore.exec(before)?.[1] ?? "")) yield { start, end };
@@ -29,8 +42,7 @@ export function* randomSpans(text: string, name: string): Iterable<Span> {
 
 /** A random text often changes between capitals, small letters and digits, and little of it can be pronounced. */
 export function isRandom(value: string): boolean {
-  // 40 and 64 digits are a commit and a SHA-256.
-  if (/^[\da-f]+$/i.test(value)) return /^(?!.{40}$|.{64}$)(?=.*\d[a-f]).{32}/i.test(value);
+  if (/^[\da-f]+$/i.test(value)) return /^(?=.*\d[a-f]).{32}/i.test(value);
   const pieces = value.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+/g) ?? [];
   const changes = pieces.length - (value.match(/[A-Za-z\d]+/g)?.length ?? 0);
   // A ULID begins with its time.

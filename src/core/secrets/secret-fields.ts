@@ -5,6 +5,7 @@ import { atOnce, mapSteps, type Steps } from "../async/steps.ts";
 import type { Json, JsonObject } from "../json/json.ts";
 import { mapValuesSteps } from "../json/json-steps.ts";
 import { isJsonObject, type Kube, listAt, textAt } from "../kube/fields.ts";
+import { hasDigestLength } from "./random-values.ts";
 import {
   isHarmless,
   isPlainName,
@@ -114,7 +115,11 @@ function maskList(items: readonly Json[], place: Place, command: readonly Json[]
     // Fields such as `imagePullSecrets` list only names.
     if (/secrets$/i.test(place.name) && isPlainName(word)) return item;
     const inOption = read(word);
-    const offset = inOption === -1 ? secretOffset(word, textAt(items[index - 1] ?? command.at(-1))) : inOption;
+    const previous = textAt(items[index - 1] ?? command.at(-1));
+    const offset = inOption === -1 ? secretOffset(word, previous) : inOption;
+    // The argument before it says whether it is a commit: `--revision`, `checkout`.
+    if (offset === -1 && hasDigestLength(word) && /^(?:args|command)$/.test(place.name))
+      return place.mask(word, { name: previous, hasSecretName: isSecret(word, place) });
     if (offset === -1 || isHarmless(word.slice(offset))) return maskValue(item, place);
     return word.slice(0, offset) + place.mask(word.slice(offset), { name: "", hasSecretName: true });
   };

@@ -2,6 +2,7 @@
 // `secret-fields.ts` does the same for objects.
 
 import { isJsonObject, type Json } from "../json/json.ts";
+import { barePasswordSpans } from "./bare-addresses.ts";
 import { commandSecretSpans } from "./command-secrets.ts";
 import { maskBrackets } from "./logged-brackets.ts";
 import { nestedElementSpans } from "./logged-elements.ts";
@@ -42,12 +43,14 @@ export function maskText(text: string, kind: Purpose, mask: Mask): string {
 /** Takes time in proportion to the text's length. */
 export function maskLog(text: string, mask: Mask): string {
   const assigned = (secret: string) => mask(secret, "assigned secret");
+  const credentials = (secret: string) => mask(secret, "credentials");
 
   const shaped = maskByShape(text, "prose", mask);
   const whole = maskBrackets(maskSpans(shaped, nestedElementSpans(shaped), assigned), assigned);
   const named = maskByName(whole, "prose", mask);
 
-  const logged = maskSpans(named, commandSecretSpans(named), (secret) => mask(secret, "credentials"));
+  const addressed = maskSpans(named, barePasswordSpans(named, "text"), credentials);
+  const logged = maskSpans(addressed, commandSecretSpans(addressed), credentials);
   const worded = maskSpans(logged, phraseSpans(logged), assigned);
   return maskSpans(worded, loggedSpans(worded), assigned);
 }
