@@ -274,15 +274,15 @@ export class Gathering {
     }));
   }
 
-  /** Lists only names and table columns, for objects that are large or private. Empty if they may not be listed. */
-  async rows({ kind, ...query }: GatherQuery): Promise<KubeTable["rows"]> {
+  /** Lists only names and table columns, for objects that are large or private. null if they may not be listed, or came late. */
+  async rows({ kind, ...query }: GatherQuery): Promise<KubeTable["rows"] | null> {
     const found = await this.#readBeforeDeadline("", async () => {
       const resolved = await this.#resolveKind(kind);
       return isRefusal(resolved)
         ? resolved
         : await this.#cluster.shared.table({ ...query, kind: resolved, limit: maxPerKind });
     });
-    return found?.rows ?? [];
+    return found?.rows ?? null;
   }
 
   /** Reads the end of a container's log; with `previous`, the log from before its last restart. */

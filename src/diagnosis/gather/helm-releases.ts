@@ -1,6 +1,7 @@
 // Finds failed or stuck Helm releases for a diagnosis, from the labels of their release Secrets.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeTable } from "../../core/ports/clusters.ts";
+import { formatFirst } from "../../core/text/format-list.ts";
 import { releaseAnnotation } from "../causes/helm-release.ts";
 import { nameOf, type ObjectName } from "../object-names.ts";
 import type { Gathering } from "./gathering.ts";
@@ -27,10 +28,18 @@ export async function gatherHelmReleases(gathering: Gathering, target: ObjectNam
   const rows = await Promise.all(
     places.map((namespace) => gathering.rows({ kind: "Secret", namespace, labelSelector })),
   );
-  const suspectKeys = new Set(rows.flat().map(({ namespace, name }) => `${namespace} ${name.replace(/\.v\d+$/, "")}`));
+  const suspectKeys = new Set(
+    rows.flatMap((found) => found ?? []).map(({ namespace, name }) => `${namespace} ${name.replace(/\.v\d+$/, "")}`),
+  );
   const unique = new Map(
     releases.map((release) => [`${release.namespace} sh.helm.release.v1.${release.name}`, release]),
   );
+  const unreadPlaces = places.filter((_, index) => rows[index] === null);
+  const unread = [...unique.values()].filter(({ namespace }) =>
+    unreadPlaces.some((place) => (place ?? namespace) === namespace),
+  );
+  noteUnread(gathering, unread);
+
   const suspects = [...unique].filter(([key]) => suspectKeys.has(key)).map(([, release]) => release);
   await Promise.all(
     gathering
@@ -47,11 +56,20 @@ async function gatherRelease(gathering: Gathering, namespace: string, name: stri
     rows(",status=failed"),
     rows(`,status in (${pendingStates})`),
   ]);
+  if (all === null || failed === null || pending === null) return noteUnread(gathering, [{ namespace, name }]);
+
   const revision = Math.max(0, ...all.map(rowRevision));
   const isNewest = (row: Row): boolean => rowRevision(row) === revision;
   if (failed.some(isNewest)) gathering.helmReleases.push({ namespace, name, revision });
   else if (pending.filter(isOld).some(isNewest))
     gathering.helmReleases.push({ namespace, name, revision, isPending: true });
+}
+
+function noteUnread(gathering: Gathering, releases: readonly Pick<ObjectName, "namespace" | "name">[]): void {
+  if (releases.length === 0) return;
+
+  const names = formatFirst(releases.map(({ namespace, name }) => `${namespace}/${name}`).toSorted(), maxReleases);
+  gathering.stop(`Helm releases not read: ${names}. A failed upgrade shows only to those who may list Secrets there.`);
 }
 
 type Row = KubeTable["rows"][number];
