@@ -22,7 +22,7 @@ async function collect(bytes: number): Promise<void> {
   const call = { origin, path: `/${bytes}`, method: "GET", upgrade: "websocket", headers } as const;
   const answer = await sendUpgrade(agent, call, new AbortController().signal);
   if (answer.kind !== "upgraded") throw new Error(`the server answered ${answer.status}`);
-  const collector = createOutputCollector();
+  const collector = createOutputCollector({});
   const options = { clock: systemClock, openTransport: openWebSocket, onOutput: collector.write };
   const end = await readExecStream(answer.socket, options).ended;
   const { stdout } = collector.finish();

@@ -1,6 +1,6 @@
-// Extracts from a program's log one short, redacted sentence about why it exited.
+// Extracts from a program's log one short sentence about why it exited.
 
-import { redactLog } from "../core/secrets/secrets.ts";
+import { redact } from "../core/secrets/secrets.ts";
 import { findLogError } from "../core/text/log-error.ts";
 import { readLogLine } from "../core/text/log-line.ts";
 import { withoutColours } from "../core/text/without-colours.ts";
@@ -54,9 +54,9 @@ export function lastLogLine(log: string): string {
   return shorten(readLogLine(last).text || last);
 }
 
-/** Redacts first, because the dropped part may be what identifies a secret. */
+/** Redacts first, because the dropped part may be what identifies a secret in a status. */
 export function shorten(line: string): string {
-  let text = redactLog(line.replaceAll(/\s+/g, " ").trim().slice(0, redactedLength));
+  let text = redact(line.replaceAll(/\s+/g, " ").trim().slice(0, redactedLength));
   // Nobody compares values here, so a Secret's tag has no use.
   text = text.replaceAll(/(?<=\*\*\*) \([0-9a-f]{12}\)/g, "");
   for (let count = 0; count < maxWrappers; count += 1) text = text.replace(wrapperPrefix, "");

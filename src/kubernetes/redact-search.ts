@@ -1,7 +1,7 @@
 // Searches texts for known secret values in any common encoding.
 
 /** Shorter values are common words. Hiding them would hide text that is not secret, and reveal the value. */
-const minSecretLength = 8;
+export const minSecretLength = 8;
 /** A match of this length counts as the value, because messages are cut off and long values are wrapped. */
 const sufficientMatchLength = 96;
 const head = 8;

@@ -1,7 +1,9 @@
 // Tests `logs` where a container writes lines that are larger than an answer.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { LastLines } from "../../src/integrations/kubernetes/last-lines.ts";
+import { podRedactor } from "../../src/kubernetes/pod-output.ts";
 import { openVerbHarness } from "./harness.ts";
 
 test("logs shows the start of a huge line and the lines around it, and says what --grep could not search", async (t) => {
@@ -25,7 +27,7 @@ test("logs shows the start of a huge line and the lines around it, and says what
 });
 
 function read(text: string, chunkBytes: number): LastLines {
-  const lines = new LastLines({ maxBytes: 16_000, maxLineBytes: 4_000 });
+  const lines = new LastLines({ maxBytes: 16_000, maxLineBytes: 4_000 }, podRedactor({}));
   const bytes = Buffer.from(text);
   for (let from = 0; from < bytes.length; from += chunkBytes) lines.add(bytes.subarray(from, from + chunkBytes));
   return lines;

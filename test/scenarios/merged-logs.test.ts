@@ -1,8 +1,11 @@
 // Tests the logs of several pods and containers, from a pasted line to the answer.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { collectNewest } from "../../src/commands/cluster/logs/merge.ts";
 import { searchLog } from "../../src/commands/cluster/logs/read-source.ts";
+import { cleanLog } from "../../src/core/text/stamped-log.ts";
+import { podRedactor } from "../../src/kubernetes/pod-output.ts";
 import { sendCommand } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
@@ -80,7 +83,10 @@ test("Guarantee (policy): A selector reads no log that a rule denies for its pod
 });
 
 test("lines keep their times where redaction joins some", async () => {
-  const { lines } = await searchLog({ text: ["a", ...key, "a", "b"].join("\r\n"), stamps: [..."012345"] }, null);
+  const { lines } = await searchLog(
+    cleanLog({ text: ["a", ...key, "a", "b"].join("\n"), stamps: [..."012345"] }, podRedactor({})),
+    null,
+  );
   assert.equal(lines.map(({ stamp }) => stamp).join(""), "0145");
 });
 

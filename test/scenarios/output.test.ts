@@ -34,7 +34,7 @@ const propose = async (user: string, command: string) =>
   textAt(await callTool(agent(user), "propose_change", { command, reason: "slow" }), "structuredContent", "plan_id");
 
 async function save(id: string, stdout: string, stderr = ""): Promise<void> {
-  const collector = createOutputCollector();
+  const collector = createOutputCollector({});
   collector.write(Buffer.from(stdout));
   collector.write(Buffer.from(stderr), "stderr");
   await withStore(directory, async (store) => {

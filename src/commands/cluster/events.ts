@@ -6,7 +6,7 @@ import { formatAsked, withGapsFirst, withPeriod } from "../../core/messages/part
 import type { Printed } from "../../core/messages/printed-text.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { redactLog } from "../../core/secrets/secrets.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import { plural } from "../../core/text/plural.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { type Period, readPeriod } from "../../core/time/period.ts";
@@ -106,7 +106,7 @@ async function printEvents(
       const object = event.kind + event.object.slice(event.kind.length);
       return [event.namespace, formatSeen(event, now), event.type, event.reason, object, event.text]
         .slice(from)
-        .map(redactLog);
+        .map(redact);
     },
   );
   return {

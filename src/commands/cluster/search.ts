@@ -20,7 +20,7 @@ import { periodFlags } from "../../core/verbs/period-flags.ts";
 import { readPodPattern } from "../../kubernetes/live/with-rollouts.ts";
 import type { FoundLogs } from "./logs/found-logs.ts";
 import { logMessage, newestLinesMessage } from "./logs/log-answer.ts";
-import { checkLogAccess, chooseLogServer, serverClusters } from "./logs/log-server.ts";
+import { checkLogAccess, chooseLogServer, serverClusters, specRedaction } from "./logs/log-server.ts";
 import { emptyStartGap, retentionProbeRange } from "./logs/period-start.ts";
 import { hasLinesIn, searchLogs, toSearchRange } from "./logs/search-logs.ts";
 
@@ -93,7 +93,10 @@ export const search = defineRead({
     if (refused !== null) return refused;
     const pods = target.kind === "object" ? await readPodPattern(clusters, target.object) : null;
     const query = { text, level, namespace, cluster: view.matcher, pods, ...toSearchRange(period) };
-    const found = await trackWait(server.title, searchLogs(server.logs, query));
+    const found = await trackWait(
+      server.title,
+      searchLogs(server.logs, { ...query, ...specRedaction(view, clusters) }),
+    );
     if (isRefusal(found)) return found;
     const warnings = [...found.warnings, mixedWarning(server.title, view) ?? []].flat();
     const where = formatWhere(target, view);

@@ -112,7 +112,13 @@ export interface Cluster {
   readonly shared: Pick<Cluster, "read" | "list" | "table" | "logs">;
   /** Lists objects as the server's own Table, which is what kubectl prints. */
   table(query: TableQuery): Promise<KubeTable | Refusal>;
+  /** The text has no colour codes, and is redacted by the rules for logs and for what is hidden in the pod's spec. */
   logs(query: LogQuery): Promise<LogText | Refusal>;
+  /**
+   * The values that are hidden in the spec of a pod, also of a deleted one. null means all. Makes no call. They come
+   * from the bot's own watches, so use them only to redact.
+   */
+  specSecrets(namespace: string | null, pod: string | null): readonly string[];
   /** Pods' or nodes' usage; refuses with `no-metrics` where the metrics API is missing. */
   usage(resource: "pods" | "nodes", namespace: string | null, only?: Selectors): Promise<readonly Usage[] | Refusal>;
   /**
@@ -226,7 +232,7 @@ export interface LogQuery {
   readonly podObject?: KubeObject;
   readonly tailLines: number;
   readonly limitBytes: number;
-  /** Includes validation results, which hold table rows. Only for evaluation: never show or store them. */
+  /** Unredacted, and with validation results, which hold table rows. Only for evaluation: never show or store them. */
   readonly withRows?: true;
   /**
    * Gets the whole log as it comes, unredacted. The limits don't apply then, and the result has no text. Not for `shared`.

@@ -1,6 +1,7 @@
 // The port that searches pod logs in a log system: matching lines, counts per minute and common patterns.
 import type { ClusterMatcher } from "../config/cluster-scope.ts";
 import type { Refusal } from "../refusal.ts";
+import type { Redact } from "../secrets/redact-output.ts";
 
 export const logLevels = ["error", "warn", "info"] as const;
 export type LogLevel = (typeof logLevels)[number];
@@ -19,6 +20,8 @@ export interface LogSearchQuery {
   readonly fromMs: number;
   /** The exclusive end of the time range. */
   readonly untilMs: number;
+  /** Takes the place of the rules for logs, where the specs of pods are known. null means any namespace or pod. */
+  readonly redactorOf?: (namespace: string | null, pod: string | null) => Redact;
 }
 
 export interface LogLine {
@@ -27,7 +30,7 @@ export interface LogLine {
   readonly pod: string;
   /** Empty or absent if the log system does not say. */
   readonly container?: string;
-  /** The raw line, including colour codes. */
+  /** `LogSearch` returns it redacted, and without colour codes. */
   readonly text: string;
 }
 

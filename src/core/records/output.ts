@@ -2,6 +2,7 @@
 import type { RequestId } from "../ids.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { PersonRef } from "../person.ts";
+import type { Redact } from "../secrets/redact-output.ts";
 import type { SavedTable } from "../sql/output.ts";
 
 export const outputVerb = "output";
@@ -27,6 +28,8 @@ export interface CollectedStream extends StreamTotals {
   /** The first two bytes, which may be a byte-order mark. */
   readonly start: Uint8Array;
   readonly end: Uint8Array;
+  /** Knows what is hidden in the spec of the pod that wrote it. */
+  readonly redact: Redact;
 }
 
 /** The streams stay apart: Kubernetes does not keep their order, and a mix would split secrets. */

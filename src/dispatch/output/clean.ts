@@ -1,15 +1,21 @@
 // Turns the end of a stream into text that may be shown: decoded, without terminal codes, and redacted.
-import { keptBytes, marginBytes, type OutputNote, type OutputText } from "../../core/records/output.ts";
-import { redactLog } from "../../core/secrets/secrets.ts";
+import {
+  type CollectedStream,
+  keptBytes,
+  marginBytes,
+  type OutputNote,
+  type OutputText,
+} from "../../core/records/output.ts";
+import { redactOutput } from "../../core/secrets/redact-output.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
-import { decodeStream, type StreamEnd } from "./decode.ts";
+import { decodeStream } from "./decode.ts";
 
 /** `ownSecrets` are values that are hidden wherever they appear. */
-export function cleanStream(stream: StreamEnd, ownSecrets: readonly string[]): OutputText {
+export function cleanStream(stream: Omit<CollectedStream, "sha256">, ownSecrets: readonly string[]): OutputText {
   const decoded = decodeStream(stream);
   if (decoded.notes.includes("binary")) return decoded;
   const plain = withoutTerminalCodes(decoded.text);
-  const hide = (text: string): string => hideSecrets(text, ownSecrets);
+  const hide = (text: string): string => stream.redact(hideValues(text, ownSecrets));
   const isCut = stream.bytes > stream.end.length;
   const redacted = isCut ? afterMargin(plain, hide) : hide(plain);
   // These two drop text, so they come last: what they drop may be the name that marks a secret.
@@ -25,7 +31,7 @@ export function cleanStream(stream: StreamEnd, ownSecrets: readonly string[]): O
 }
 
 export function hideSecrets(text: string, ownSecrets: readonly string[]): string {
-  return hideKeyEnds(redactLog(hideValues(text, ownSecrets)));
+  return redactOutput(hideValues(text, ownSecrets));
 }
 
 /** Runs before redaction, because a colour inside a secret would hide it from the patterns. */
@@ -40,23 +46,6 @@ function hideValues(text: string, values: readonly string[]): string {
   return values
     .toSorted((a, b) => b.length - a.length)
     .reduce((rest, value) => rest.replaceAll(value, "[redacted: the bot's own secret]"), text);
-}
-
-const keyEnd = /-----END [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----/;
-
-/** An end marker that redaction left has lost its header, as in the output of `tail`. The key stands before it. */
-function hideKeyEnds(text: string): string {
-  const parts = text.split(keyEnd);
-  return parts.map((part, index) => (index === parts.length - 1 ? part : hideKeyLines(part))).join("");
-}
-
-/** A log may put a prefix before each line of the key, so only the ends of the lines are tested. */
-function hideKeyLines(before: string): string {
-  const lines = before.split("\n");
-  const isKeyLine = (line: string, index: number): boolean =>
-    index === 0 || index >= lines.length - 3 || /[A-Za-z0-9+/=]{40}/.test(line.slice(-80));
-  const last = lines.findLastIndex((line, index) => !isKeyLine(line, index));
-  return [...lines.slice(0, last + 1), "[redacted: private key]"].join("\n");
 }
 
 /**

@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import type { CollectedStream, OutputText } from "../../core/records/output.ts";
 
-export type StreamEnd = Omit<CollectedStream, "sha256">;
+type StreamEnd = Omit<CollectedStream, "sha256" | "redact">;
 
 /** The text is not redacted yet. Binary data gives no text, because redaction can't read it. */
 export function decodeStream(stream: StreamEnd): OutputText {

@@ -53,5 +53,10 @@ export async function readRunJob(cluster: Cluster, run: ContainerRun): Promise<K
 
 export function readRunLog(cluster: Cluster, run: ContainerRun, pod: KubeObject): Promise<CollectedOutput | Refusal> {
   const namespace = run.object.namespace ?? "";
-  return collectLog(cluster, { namespace, pod: textAt(pod, "metadata", "name"), container: run.container });
+  return collectLog(cluster, {
+    namespace,
+    pod: textAt(pod, "metadata", "name"),
+    container: run.container,
+    podObject: pod,
+  });
 }

@@ -6,7 +6,7 @@ import { isCommandPod } from "../../core/kube/command-pods.ts";
 import { containerStatuses } from "../../core/kube/containers.ts";
 import { at, type Kube, type KubeValue, listAt, numberAt, textAt } from "../../core/kube/fields.ts";
 import { jobIsBeingDeleted } from "../../core/records/pod-command.ts";
-import { redactLog } from "../../core/secrets/secrets.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import { formatDuration, minuteMs } from "../../core/time/duration.ts";
 import { findCondition } from "../../kubernetes/find-condition.ts";
 import { findHeldStart, isSidecarStatus } from "./held-start.ts";
@@ -96,7 +96,7 @@ function judgeWait(pod: Kube<V1Pod>, status: KubeValue<V1ContainerStatus> | unde
     };
   }
   const why = textAt(findCondition(pod, "PodScheduled", "False"), "message") || held?.why || reason || "Pending";
-  return `Pod ${textAt(pod, "metadata", "name")}: the command waits to start (${redactLog(why).slice(0, 300)})`;
+  return `Pod ${textAt(pod, "metadata", "name")}: the command waits to start (${redact(why).slice(0, 300)})`;
 }
 
 /** For a Job that has no pod. */

@@ -57,15 +57,15 @@ async function send(
   const { pod, container, script } = command;
   const cluster = requireCluster(execution.clusters, pod.cluster);
   if (isRefusal(cluster)) return cluster;
-  const running = await readApprovedContainer(cluster, change, { pod, container });
-  if (isRefusal(running)) return running;
+  const live = await readApprovedContainer(cluster, change, { pod, container });
+  if (isRefusal(live)) return live;
   const blocker = await checkBeforeSend();
   if (blocker !== null) return blocker;
-  const output = createOutputCollector();
+  const output = createOutputCollector(live.pod);
   const call = { pod, container, command: command.command, hasInput: script !== undefined, requestId: id, deadlineMs };
   const stream = await cluster.exec({ ...call, checkBeforeSend, onOutput: output.write });
   if (stream.kind !== "started") return stream.kind === "refused" ? stream.refusal : stream;
-  const memoryLimit = textAt(running, "resources", "limits", "memory");
+  const memoryLimit = textAt(live.container, "resources", "limits", "memory");
   const doubt = confirmPod(cluster, stream, { ...command, pod });
   keepRun(deps, { request, command, memoryLimit, stream, output, doubt });
   return { kind: "done", says: `Started in pod ${pod.name}.` };
@@ -77,7 +77,7 @@ async function readApprovedContainer(
   cluster: Cluster,
   change: EffectChange,
   place: Place,
-): Promise<Kube<V1Container> | Refusal> {
+): Promise<{ readonly pod: KubeObject; readonly container: Kube<V1Container> } | Refusal> {
   const { pod, container } = place;
   const identity = await cluster.identity("fresh");
   if (isRefusal(identity)) return identity;
@@ -89,7 +89,8 @@ async function readApprovedContainer(
   const running = listContainers(live?.spec, "app-first").find((item) => textAt(item, "name") === container);
   const isStaying = isSamePod(live, pod) && textAt(live, "metadata", "deletionTimestamp") === "";
   const approved: KubeValue<{ image: string }> | undefined = change.before;
-  if (isStaying && textAt(running, "image") === textAt(approved, "image")) return mapAt(running);
+  if (isStaying && textAt(running, "image") === textAt(approved, "image"))
+    return { pod: mapAt(live), container: mapAt(running) };
   return refuse("plan-drifted", `${fullName(pod)} was deleted or changed just now.`, "Request it again.");
 }
 

@@ -110,7 +110,7 @@ interface ReadLog {
 
 /** Returns null to try again, since the cluster still has the result. */
 async function save({ deps, run }: Following, result: CommandResult, read: ReadLog) {
-  const { output = createOutputCollector().finish(), notes } = read;
+  const { output = createOutputCollector({}).finish(), notes } = read;
   try {
     await saveOutput(deps, run.request, { output, notes, result, summary: result.message });
     return savedOutcome(result);

@@ -5,7 +5,7 @@ import { textAt } from "../../core/kube/fields.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { ExecEnd } from "../../core/ports/pod-exec.ts";
 import { mayStillRun, type PodCommand } from "../../core/records/pod-command.ts";
-import { redactLog } from "../../core/secrets/secrets.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 
 /** Saved with the output, so that the next process can end the request. */
@@ -15,7 +15,7 @@ export function commandResult(end: ExecEnd, durationMs: number): JsonObject & { 
     const duration = durationMs < 1_000 ? "less than a second" : formatDuration(durationMs);
     return { ...result, exitCode: end.exitCode, message: `Exit code ${end.exitCode} after ${duration}.` };
   }
-  const why = redactLog(end.why);
+  const why = redact(end.why);
   if (end.kind === "lost") return { ...result, message: unknownOutcome(why).message };
   const missing = "The container has no such program. Give its whole path, or take an image that has it with --image.";
   return { ...result, message: `The command did not start. ${end.isMissing ? missing : why}` };

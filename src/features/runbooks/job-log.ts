@@ -5,8 +5,9 @@ import type { Cluster, LogQuery } from "../../core/ports/clusters.ts";
 import type { OutputText } from "../../core/records/output.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { cleanStream } from "../../dispatch/api/output.ts";
+import { podRedactor } from "../../kubernetes/pod-output.ts";
 
-type LogSource = Required<Pick<LogQuery, "namespace" | "pod" | "container">>;
+type LogSource = Required<Pick<LogQuery, "namespace" | "pod" | "container" | "podObject">>;
 
 /** Returns the first container of the Job's newest pod. Refuses with `no-logs` if no pod is left. */
 export async function findJobContainer(cluster: Cluster, namespace: string, job: string): Promise<LogSource | Refusal> {
@@ -18,7 +19,8 @@ export async function findJobContainer(cluster: Cluster, namespace: string, job:
   const created = (pod: KubeObject): string => textAt(pod, "metadata", "creationTimestamp");
   const [pod] = pods.items.toSorted((a, b) => created(b).localeCompare(created(a)));
   if (pod === undefined) return refuse("no-logs", "the Job has no pod left.", `See \`/ops events job/${job}\``);
-  return { namespace, pod: textAt(pod, "metadata", "name"), container: textAt(pod, "spec", "containers", 0, "name") };
+  const container = textAt(pod, "spec", "containers", 0, "name");
+  return { namespace, pod: textAt(pod, "metadata", "name"), container, podObject: pod };
 }
 
 const endLimits = { tailLines: 100, limitBytes: 16_000 };
@@ -32,6 +34,7 @@ export async function readLogEnd(
   const log = await cluster.logs({ ...source, previous: false, ...endLimits });
   if (isRefusal(log)) return log;
   const end = Buffer.from(log.text);
-  const { text, notes } = cleanStream({ bytes: end.length, start: end.subarray(0, 2), end }, ownSecrets);
+  const stream = { bytes: end.length, start: end.subarray(0, 2), end, redact: podRedactor(source.podObject) };
+  const { text, notes } = cleanStream(stream, ownSecrets);
   return { text, notes: log.more ? ["cut", ...notes] : notes };
 }

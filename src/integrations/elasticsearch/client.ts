@@ -5,7 +5,6 @@ import { mapInSlices } from "../../core/async/event-loop.ts";
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { redactLog } from "../../core/secrets/secrets.ts";
 import type { JsonApi } from "../https/json.ts";
 import type { CountedGroup } from "../system/log-system.ts";
 import { baseField, lineReader, placeFields, type StoredLine } from "./document.ts";
@@ -114,9 +113,7 @@ function responseWarnings(answer: Json, title: string): readonly string[] {
   return [
     ...(at(answer, "timed_out") === true ? [`${title} ran out of time, so lines may be missing.`] : []),
     ...(failed > 0
-      ? [
-          `${failed} of ${total} shards of ${title} failed, so lines may be missing${why === "" ? "" : `: ${redactLog(why)}`}.`,
-        ]
+      ? [`${failed} of ${total} shards of ${title} failed, so lines may be missing${why === "" ? "" : `: ${why}`}.`]
       : []),
   ];
 }

@@ -3,6 +3,7 @@ import type { Json } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
 import { type CallerIdentity, type Impersonation, impersonationHeaders } from "./impersonate.ts";
+import { KnownSpecs } from "./known-specs.ts";
 import { toRefusal, unreachable } from "./refusals.ts";
 import type { ApiRequest, ClusterHttp, NoAnswer, Stream } from "./request.ts";
 import type { Upgraded } from "./upgrade.ts";
@@ -28,29 +29,31 @@ export const defaultTiming: Timing = {
   discoveryMs: 60_000,
 };
 
-export type Http = Pick<ClusterHttp, "send" | "open" | "upgrade">;
+export type Http = Pick<ClusterHttp, "send" | "open" | "upgrade"> & { readonly specs?: KnownSpecs };
 
 /** Makes calls as one identity. `as` returns a client for another. */
 export class Api {
   readonly cluster: string;
   readonly timing: Timing;
   readonly who: CallerIdentity;
+  readonly specs: KnownSpecs;
   readonly #http: Http;
 
-  constructor(cluster: string, http: Http, timing: Timing, who: CallerIdentity = null) {
+  constructor(cluster: string, http: Http, timing: Timing, who: CallerIdentity = null, specs = http.specs) {
     this.cluster = cluster;
     this.timing = timing;
     this.who = who;
+    this.specs = specs ?? new KnownSpecs();
     this.#http = http;
   }
 
   as(who: CallerIdentity): Api {
-    return new Api(this.cluster, this.#http, this.timing, who);
+    return new Api(this.cluster, this.#http, this.timing, who, this.specs);
   }
 
   /** Returns a client for the same identity, with its HTTP layer wrapped by `wrap`. */
   through(wrap: (http: Http) => Http): Api {
-    return new Api(this.cluster, wrap(this.#http), this.timing, this.who);
+    return new Api(this.cluster, wrap(this.#http), this.timing, this.who, this.specs);
   }
 
   /** Returns a response of any status. Sends nothing if the caller has no identity in this cluster. */

@@ -40,6 +40,7 @@ import { Reviews } from "./reviews.ts";
 import type { ReaderAccess } from "./secret-reader/access.ts";
 import { secretReaderUse, withSecretReader } from "./secret-reader/cluster.ts";
 import { SharedReads } from "./shared-reads.ts";
+import { specsBeforeEvents } from "./specs-before-events.ts";
 import { requestToken } from "./token.ts";
 import { usage } from "./usage.ts";
 import { cachedVisibility, listAccess, loadVisibility } from "./visibility.ts";
@@ -137,10 +138,17 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     const typeMeta = subresource === undefined ? { apiVersion: apiVersionOf(object.kind), kind: object.kind.kind } : {};
     return (object.forDisplay ? shownAlone : shown)({ ...typeMeta, ...body });
   };
+  const learnSpecs = specsBeforeEvents(reader, shared.cache);
   const createReads = (api: Api): Cluster["shared"] => ({
     read: (object) => readAt(api, object),
-    list: (query) => list(api, query, query.forDisplay ? shownAlone : shown),
-    table: (query) => table(api, query, shownAlone),
+    list: async (query) => {
+      await learnSpecs(query);
+      return list(api, query, query.forDisplay ? shownAlone : shown);
+    },
+    table: async (query) => {
+      await learnSpecs(query);
+      return table(api, query, shownAlone);
+    },
     logs: (query) => logs(api, query),
   });
   // The bot treats a missing object as proof, for example that a grant has ended. It would be missing in a wrong cluster too.
@@ -222,6 +230,8 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
       if (isJsonObject(live)) await fixLastApplied(writer, call, options, live);
     },
     hide: known.hide,
+    specSecrets: (namespace, pod) =>
+      namespace === null || pod === null ? api.specs.allIn(namespace) : api.specs.of(namespace, pod),
     follow: async (goal, signal, progress, onObject) => {
       const seen = (object: KubeObject) => onObject?.(shown({ apiVersion: apiVersionOf(goal.object.kind), ...object }));
       const backOff = new BackOff(api.timing, parts.random);

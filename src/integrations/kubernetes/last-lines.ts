@@ -1,7 +1,7 @@
 // Keeps the last lines of a log of any length, and only the start of a line that is too long.
 
 import { StringDecoder } from "node:string_decoder";
-import { redactLog } from "../../core/secrets/secrets.ts";
+import type { Redact } from "../../core/secrets/redact-output.ts";
 
 export interface LineLimits {
   readonly maxBytes: number;
@@ -21,14 +21,16 @@ const lineBreak = 0x0a;
 
 export class LastLines {
   readonly #limits: LineLimits;
+  readonly #redact: Redact;
   #lines: Line[] = [];
   #first = 0;
   #bytes = 0;
   #isOpen = false;
   hasDropped = false;
 
-  constructor(limits: LineLimits) {
+  constructor(limits: LineLimits, redact: Redact) {
     this.#limits = limits;
+    this.#redact = redact;
   }
 
   add(chunk: Uint8Array): void {
@@ -83,7 +85,7 @@ export class LastLines {
 
   /** A secret that is cut in half is not recognised, so the end of the kept text is never returned. */
   #truncate({ parts, length }: Line): string {
-    const redacted = Buffer.from(redactLog(Buffer.concat(parts).toString("utf8")));
+    const redacted = Buffer.from(this.#redact(Buffer.concat(parts).toString("utf8")));
     // The decoder holds back a character that is cut in two.
     const start = new StringDecoder().write(redacted.subarray(0, -marginBytes));
     return `${start}… (the start of a line of at least ${length - 1} bytes)\n`;

@@ -1,13 +1,16 @@
-// Reads the end of a container's log, limited in lines and bytes, or passes all of it on.
+// Reads the end of a container's log, redacted and limited in lines and bytes, or passes all of it on.
 
 import { yieldToEventLoop } from "../../core/async/event-loop.ts";
-import { at, isJsonObject, textAt } from "../../core/json/json.ts";
+import { at, isJsonObject, type Json, textAt } from "../../core/json/json.ts";
 import { holdsCommandOutput } from "../../core/kube/command-pods.ts";
 import { containerStatuses, listContainers } from "../../core/kube/containers.ts";
 import { withoutRows } from "../../core/messages/without-rows.ts";
 import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withCause, withWrongValue } from "../../core/refusal.ts";
-import { cleanLog, splitStamps } from "../../core/text/stamped-log.ts";
+import type { Redact } from "../../core/secrets/redact-output.ts";
+import { cleanLog, type StampedLog, splitStamps } from "../../core/text/stamped-log.ts";
+import { withoutColours } from "../../core/text/without-colours.ts";
+import { podRedactor } from "../../kubernetes/pod-output.ts";
 import type { Api } from "./api.ts";
 import { LastLines } from "./last-lines.ts";
 import { unlessRemoved } from "./log-removed.ts";
@@ -23,10 +26,12 @@ const defaultContainer = "kubectl.kubernetes.io/default-container";
  */
 export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal> {
   const podPath = `/api/v1/namespaces/${encodeURIComponent(query.namespace)}/pods/${encodeURIComponent(query.pod)}`;
-  const container = await chooseContainer(api, podPath, query);
+  const podObject = query.podObject ?? (await api.get(podPath));
+  if (isRefusal(podObject)) return podObject;
+  const container = chooseContainer(podObject, query);
   if (isRefusal(container)) return container;
   const path = `${podPath}/log`;
-  const named = { ...query, container };
+  const named = { ...query, container, redact: podRedactor(podObject) };
   const log = await readRun(api, path, named);
   if (!query.previous || !isRefusal(log) || log.cause !== "log-removed") return log;
   // The kubelet keeps one ended run of a container. Until the next start, its status may call that the current one.
@@ -62,7 +67,7 @@ async function readRun(api: Api, path: string, query: ContainerQuery): Promise<L
     const log = query.timestamps ? splitStamps(text) : { text };
     return {
       container,
-      ...(query.withRows === true ? log : cleanLog(log, withoutRows)),
+      ...(query.withRows === true ? log : toShown(log, query.redact)),
       more: read.more || lines < query.tailLines,
       ...(hasEnd && !read.isWhole ? { endsEarly: true as const } : {}),
       ...(shortened === 0 ? {} : { shortened }),
@@ -70,7 +75,13 @@ async function readRun(api: Api, path: string, query: ContainerQuery): Promise<L
   }
 }
 
-type ContainerQuery = LogQuery & { readonly container: string };
+/** Redacts the log as a whole, since a secret may span lines. */
+function toShown(log: StampedLog, redact: Redact): StampedLog {
+  const plain = cleanLog(log, (text) => withoutColours(text).replaceAll(/(?<!\r)\r+\n/g, "\n"));
+  return cleanLog(cleanLog(plain, withoutRows), redact);
+}
+
+type ContainerQuery = LogQuery & { readonly container: string; readonly redact: Redact };
 
 interface Tail {
   readonly lines: LastLines;
@@ -92,10 +103,8 @@ async function readTail(api: Api, path: string, query: ContainerQuery): Promise<
   if (isRefusal(stream)) return stream;
   // One huge line must not push out all others. A validation result with rows is useful only if it is complete.
   const isResult = query.withRows === true;
-  const lines = new LastLines({
-    maxBytes: limitBytes,
-    maxLineBytes: isResult ? limitBytes : Math.ceil(limitBytes / 4),
-  });
+  const maxLineBytes = isResult ? limitBytes : Math.ceil(limitBytes / 4);
+  const lines = new LastLines({ maxBytes: limitBytes, maxLineBytes }, query.redact);
   const chunks = untilMs === undefined ? stream.chunks : linesUntil(stream.chunks, untilMs, query);
   const isWhole = await readInto(lines, { ...stream, chunks });
   if (untilMs !== undefined) stream.cancel();
@@ -180,9 +189,7 @@ async function readInto(lines: LastLines, stream: Stream): Promise<boolean> {
   }
 }
 
-async function chooseContainer(api: Api, podPath: string, query: LogQuery): Promise<string | Refusal> {
-  const pod = query.podObject ?? (await api.get(podPath));
-  if (isRefusal(pod)) return pod;
+function chooseContainer(pod: Json, query: LogQuery): string | Refusal {
   if (!isJsonObject(pod)) {
     return refuse(
       "no-such-target",

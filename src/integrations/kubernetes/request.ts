@@ -12,6 +12,7 @@ import { ProxyError } from "../https/proxy.ts";
 import type { Answer } from "./answer.ts";
 import type { Connection } from "./connect.ts";
 import type { Headers } from "./impersonate.ts";
+import { KnownSpecs } from "./known-specs.ts";
 import { redactAnswerReports, redactReports } from "./reported-texts.ts";
 import { retryAfterMs } from "./retry-after.ts";
 import type { Upgraded } from "./upgrade.ts";
@@ -84,6 +85,7 @@ const silentForMs = 30_000;
 class NotSent extends Error {}
 
 export class ClusterHttp {
+  readonly specs = new KnownSpecs();
   readonly #connection: Connection;
   readonly #clock: Clock;
   readonly #version: string;
@@ -134,7 +136,8 @@ export class ClusterHttp {
       const read = await readLargeJson(text, jsonLimitsFor(request), { reviver: reviverFor(text) });
       if (read.kind === "over-limit") return overLimit(read.problem);
       const body = read.kind === "json" ? read.value : undefined;
-      await redactAnswerReports(body);
+      // The answer to a dry run holds what a requester wrote, which must not decide what others see.
+      await redactAnswerReports(body, request.method === "GET" ? this.specs : undefined);
       return {
         kind: "answer",
         status: data.statusCode,
@@ -336,9 +339,13 @@ export function parseClusterJson(text: string, limits: JsonLimits = jsonLimits.u
 }
 
 /** For what the API server sends in a stream. A manifest that is sent to it must stay exact. */
-export function parseClusterAnswer(text: string, limits: JsonLimits = jsonLimits.usual): Json | undefined {
+export function parseClusterAnswer(
+  text: string,
+  limits: JsonLimits = jsonLimits.usual,
+  specs?: KnownSpecs,
+): Json | undefined {
   const value = parseClusterJson(text, limits);
-  redactReports(value);
+  redactReports(value, specs);
   return value;
 }
 

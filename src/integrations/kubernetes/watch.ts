@@ -6,6 +6,7 @@ import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
+import type { KnownSpecs } from "./known-specs.ts";
 import { isExpired } from "./refusals.ts";
 import { maxAnswerBytes, parseClusterAnswer, readStreamText, type Stream } from "./request.ts";
 import { retryAfterMs } from "./retry-after.ts";
@@ -55,7 +56,7 @@ export async function watchOnce(api: Api, clock: Clock, options: WatchOptions): 
   try {
     return await readEvents(stream, (line) => {
       lastEvent.at = clock.now();
-      return handleLine(line, options.event);
+      return handleLine(line, options.event, api.specs);
     });
   } finally {
     finished.abort();
@@ -121,9 +122,9 @@ async function readEvents(stream: Stream, line: (text: string) => WatchEnd | nul
   }
 }
 
-function handleLine(line: string, event: (event: WatchEvent) => void): WatchEnd | null {
+function handleLine(line: string, event: (event: WatchEvent) => void, specs: KnownSpecs): WatchEnd | null {
   if (line === "") return null;
-  const value = parseClusterAnswer(line, jsonLimits.clusterAnyDepth);
+  const value = parseClusterAnswer(line, jsonLimits.clusterAnyDepth, specs);
   const object = isJsonObject(value) ? value.object : undefined;
   const type = textAt(value, "type");
   if (!isJsonObject(object)) return { kind: "broken", status: 0, message: "not a watch event", waitMs: null };

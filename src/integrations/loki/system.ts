@@ -6,7 +6,6 @@ import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { LogLevel, LogLine, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { redactLog } from "../../core/secrets/secrets.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
@@ -125,7 +124,7 @@ function streamLines(
 }
 
 function withWarnings<Of>(answer: Json, found: Of): LogSearchResult<Of> {
-  return { found, warnings: listAt(answer, "warnings").map(String).map(redactLog) };
+  return { found, warnings: listAt(answer, "warnings").map(String) };
 }
 
 /** A quoted text can't be read as query syntax. */

@@ -4,6 +4,7 @@ import { isRefusal, type Refusal, refuseValue } from "../../core/refusal.ts";
 import { checkedCounts, checkedLines, checkedPatterns, linesThatFit } from "./log-checks.ts";
 import type { ConfiguredFields, Fields } from "./log-fields.ts";
 import type { Origin } from "./log-origin.ts";
+import { searchRedacted } from "./log-redaction.ts";
 import { searchWithoutRows } from "./log-rows.ts";
 import type { LogSystem } from "./log-system.ts";
 
@@ -26,7 +27,7 @@ const sampledLines = 200;
 
 export function createCheckedLogs<Layout extends Fields>(system: LogSystem<Layout>, fields: ConfiguredFields): Logs {
   const unfiltered = createLogSearch(system, fields);
-  return { ...unfiltered, ...searchWithoutRows(unfiltered) };
+  return { ...unfiltered, ...searchRedacted(searchWithoutRows(unfiltered)) };
 }
 
 function createLogSearch(system: LogSystem, fields: ConfiguredFields): Logs {

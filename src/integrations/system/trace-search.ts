@@ -3,8 +3,9 @@
 
 import { distinctBy } from "../../core/lists.ts";
 import type { LogSearchResult } from "../../core/ports/log-search.ts";
-import type { FoundTrace, FoundTraces, TraceSearch, TraceSearchQuery } from "../../core/ports/trace-search.ts";
+import type { FoundTrace, FoundTraces, Span, TraceSearch, TraceSearchQuery } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal, refuseValue } from "../../core/refusal.ts";
+import { redactLog } from "../../core/secrets/secrets.ts";
 import { groupIntoTraces, isSpanInScope, namespaceKey, type StoredSpan, type Trace } from "./trace-spans.ts";
 
 export interface TraceSystemQuery extends TraceSearchQuery {
@@ -111,7 +112,7 @@ async function buildFoundTraces(
     const hasWholeTrace = !isRefusal(whole) && whole.found.length > 0;
     const traces = hasWholeTrace ? groupIntoTraces(whole.found, query) : [trace];
     if (traces.length === 0) warnings.add(leftOutWarning(system, query));
-    return traces.map((found) => ({ ...found, page: system.page(found) }));
+    return traces.map((found) => redactTrace({ ...found, page: system.page(found) }));
   };
   const first = async (traces: readonly Trace[]): Promise<readonly FoundTrace[]> =>
     (await Promise.all(traces.slice(0, max).map(loadWholeTrace))).flat();
@@ -122,8 +123,15 @@ async function buildFoundTraces(
     slow: slowFirst,
     hasMoreFailed: !failed.isAll,
     hasSlower: !slow.isAll,
-    warnings: [...warnings],
+    warnings: [...warnings].map(redactLog),
   };
+}
+
+/** A span's name may be a whole address or statement. */
+function redactTrace(trace: FoundTrace): FoundTrace {
+  const redactSpan = (span: Span): Span => ({ ...span, service: redactLog(span.service), name: redactLog(span.name) });
+  const span = redactSpan(trace.span);
+  return { ...trace, span, cause: trace.cause === trace.span ? span : redactSpan(trace.cause) };
 }
 
 /** A search returns the newest traces. If there are more, it is repeated for those at least as slow as the slowest so far. */

@@ -14,7 +14,7 @@ const filler = (length: number) => "a line of filler\n".repeat(length / 17 + 1).
 
 function clean(written: string | Buffer, chunkBytes = 1_000) {
   const bytes = Buffer.from(written);
-  const collector = createOutputCollector();
+  const collector = createOutputCollector({});
   for (let at = 0; at < bytes.length; at += chunkBytes) collector.write(bytes.subarray(at, at + chunkBytes));
   return cleanStream(collector.finish().stdout, [ownSecret]);
 }
@@ -23,7 +23,7 @@ test("each stream is counted and hashed whole, and its end is kept as a copy, wh
   for (const length of [0, 1, capacity - 1, capacity, capacity + 1, 3 * capacity + 7])
     for (const chunkBytes of [997, capacity, 2 * capacity + 5]) {
       const bytes = noise(length);
-      const collector = createOutputCollector();
+      const collector = createOutputCollector({});
       for (let at = 0; at < length; at += chunkBytes) {
         const chunk = Buffer.from(bytes.subarray(at, at + chunkBytes));
         collector.write(chunk);

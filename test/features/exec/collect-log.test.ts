@@ -6,16 +6,20 @@ import { collectLog } from "../../../src/features/exec/collector.ts";
 import type { Api } from "../../../src/integrations/kubernetes/api.ts";
 import { logs } from "../../../src/integrations/kubernetes/logs.ts";
 
+const podObject = { spec: { containers: [{ name: "app" }] } };
+
 function collect(chunks: () => AsyncGenerator<Uint8Array>) {
   const api = {
     cluster: "production",
-    get: async () => ({ spec: { containers: [{ name: "app" }] } }),
     async open({ query }: { query: object }) {
       assert.deepEqual(query, { container: "app" });
       return { kind: "stream", status: 200, chunks: chunks() };
     },
   } as unknown as Api;
-  return collectLog({ logs: (query) => logs(api, query) }, { namespace: "shop", pod: "job-1", container: "app" });
+  return collectLog(
+    { logs: (query) => logs(api, query) },
+    { namespace: "shop", pod: "job-1", container: "app", podObject },
+  );
 }
 
 test("a log is counted whole, beyond the limit of `logs`, and its end is kept", async () => {

@@ -1,15 +1,18 @@
 // Tests parsing of validation results from a Job's log, on output of the real tools.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withoutRows } from "../../../src/core/messages/without-rows.ts";
 import { readLog } from "../../../src/features/quality/model/readers/read-log.ts";
 import type { Format } from "../../../src/features/quality/model/readers/report.ts";
+import { podRedactor } from "../../../src/kubernetes/pod-output.ts";
 import { resultOf, rows } from "./results.ts";
 
 const now = Date.now();
 const formatOf = (name: string): Format =>
   name.startsWith("gx") ? "great-expectations" : name.startsWith("dbt-sources") ? "dbt-sources" : "dbt";
-const gx = (log: string) => readLog(log, "great-expectations", now);
+const run = { startedAt: now, redact: podRedactor({}) };
+const gx = (log: string) => readLog(log, "great-expectations", run);
 const oneLine = (text: string): string => text.replace(/\n */g, "");
 
 const email = "email: expect_column_values_to_match_regex (1 row)";
@@ -39,7 +42,7 @@ for (const [name, ...expected] of real)
     const coloured = text.replace(/"\w+":/g, "\u001b[34;1m$&\u001b[0m");
     const among = `{"level":"info","msg":"start"}\nUsing {a} and {"b\nINFO result: ${text}\u001b[32mDone {\u001b[0m\n`;
     for (const log of [text, oneLine(text), coloured, `\uFEFF${text.replaceAll("\n", "\r\n")}`, among]) {
-      const { tally, trouble } = await readLog(log, formatOf(name), now);
+      const { tally, trouble } = await readLog(log, formatOf(name), run);
       const read = tally === null ? [] : [`${tally.passed} ${tally.warned} ${tally.failed}`, ...tally.findings];
       assert.deepEqual([...read, ...(trouble === null ? [] : [trouble])], expected);
     }
@@ -82,8 +85,8 @@ test("what is no result of this run names its cause", async () => {
 });
 
 test("all results of a log count, and a status that dbt may add later fails", async () => {
-  assert.equal((await readLog(resultOf("dbt-sources-failed") + resultOf("dbt-passed"), "dbt", now)).tally?.failed, 1);
-  const { tally } = await readLog(resultOf("dbt-passed").replace('"pass"', '"ROW-new"'), "dbt", now);
+  assert.equal((await readLog(resultOf("dbt-sources-failed") + resultOf("dbt-passed"), "dbt", run)).tally?.failed, 1);
+  const { tally } = await readLog(resultOf("dbt-passed").replace('"pass"', '"ROW-new"'), "dbt", run);
   assert.match(tally?.findings.join() ?? "", /^\w+ \(unknown status\)$/);
 });
 
@@ -103,7 +106,7 @@ test("Guarantee (input): A validation never passes if its log holds a JSON objec
 test("Guarantee (data quality): The bot shows no table rows in a validation's result or log", async () => {
   for (const name of ["gx-failed", "gx-checkpoint-failed", "dbt-error"]) {
     assert.match(resultOf(name), rows);
-    assert.doesNotMatch(JSON.stringify(await readLog(resultOf(name), formatOf(name), now)), rows);
+    assert.doesNotMatch(JSON.stringify(await readLog(resultOf(name), formatOf(name), run)), rows);
   }
   for (const text of [resultOf("gx-failed"), resultOf("gx-checkpoint-failed")]) {
     const lines = text.split("\n");

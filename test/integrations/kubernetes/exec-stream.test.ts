@@ -1,4 +1,5 @@
 // Tests that the stream of a command frees what it has read, and nothing that it still needs.
+
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { Duplex } from "node:stream";
@@ -7,6 +8,7 @@ import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { openSpdy } from "../../../src/integrations/kubernetes/exec/spdy.ts";
 import { readExecStream } from "../../../src/integrations/kubernetes/exec/stream.ts";
 import { openWebSocket } from "../../../src/integrations/kubernetes/exec/websocket.ts";
+import { podRedactor } from "../../../src/kubernetes/pod-output.ts";
 
 /** RFC 6455, section 5.2. `first` has the bit of the last fragment, and the opcode. */
 function frame(first: number, ...parts: readonly Buffer[]): Buffer {
@@ -20,7 +22,7 @@ function receive(openTransport, wire: Buffer, size: number) {
   const write = (chunk, _encoding, done) => done(void written.push(chunk));
   const socket = new Duplex({ read: () => undefined, write });
   const onOutput = (bytes) => output.push(Buffer.from(bytes));
-  const stream = readExecStream(socket, { clock: systemClock, openTransport, onOutput });
+  const stream = readExecStream(socket, { clock: systemClock, redact: podRedactor({}), openTransport, onOutput });
   for (let from = 0; from < wire.length; from += size)
     chunks.push(Buffer.from(new Uint8Array(wire.subarray(from, from + size)).buffer));
   setImmediate(() => {

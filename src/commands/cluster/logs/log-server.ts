@@ -2,9 +2,11 @@
 // The cluster's RBAC decides, as for `kubectl logs`.
 import type { Person } from "../../../core/person.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
+import type { LogSearchQuery } from "../../../core/ports/log-search.ts";
 import type { LogServer, SystemInstance, Systems } from "../../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { requireCluster } from "../../../kubernetes/live/live.ts";
+import { redactorOf } from "../../../kubernetes/pod-output.ts";
 import { chooseServer, type ServerQuery } from "./server-for.ts";
 
 /** Returns the named server, else the cluster's, else the only one. */
@@ -15,6 +17,15 @@ export function chooseLogServer(systems: Pick<Systems, "logs">, query: ServerQue
 /** Returns the clusters whose data the server may hold. */
 export function serverClusters({ clusters }: Pick<SystemInstance, "clusters">, connected: Clusters): readonly string[] {
   return clusters.length > 0 ? clusters : connected.all().map(({ name }) => name);
+}
+
+/** A line does not say which of the server's clusters it is from, so the pods of that name in all of them count. */
+export function specRedaction(
+  server: Pick<SystemInstance, "clusters">,
+  connected: Clusters,
+): Pick<LogSearchQuery, "redactorOf"> {
+  const clusters = serverClusters(server, connected).flatMap((name) => connected.get(name) ?? []);
+  return { redactorOf: (namespace, pod) => redactorOf(clusters.flatMap((one) => one.specSecrets(namespace, pod))) };
 }
 
 /**

@@ -1,22 +1,15 @@
-// Cleans, redacts and shortens log lines for chat, and groups them into patterns.
+// Shortens log lines for chat, and groups them into patterns.
 
 import { mapInSlices } from "../../../core/async/event-loop.ts";
 import type { LogPattern } from "../../../core/ports/log-search.ts";
-import { redactedStart } from "../../../core/secrets/redacted-start.ts";
-import { redactLog } from "../../../core/secrets/secrets.ts";
-import { withoutColours } from "../../../core/text/without-colours.ts";
 
 const maxLineLength = 300;
 
 export function plainLine(text: string): string {
-  const { start, isWhole } = redactedStart(text, maxLineLength, clean);
-  if (isWhole && start.length <= maxLineLength) return start;
-  return `${start.slice(0, maxLineLength).toWellFormed()}… (${(isWhole ? start : text).length} characters)`;
-}
-
-function clean(text: string): string {
-  const line = withoutColours(text).replaceAll(/[\s\p{Cc}]+/gu, " ");
-  return redactLog(line.trim());
+  const line = text.replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
+  return line.length <= maxLineLength
+    ? line
+    : `${line.slice(0, maxLineLength).toWellFormed()}… (${line.length} characters)`;
 }
 
 /** The parts that vary between lines of the same pattern. The first match wins. */

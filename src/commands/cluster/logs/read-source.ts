@@ -1,13 +1,11 @@
-// Reads one container's log, redacts it, and only then searches it. Otherwise a match would confirm a guess at a secret.
+// Reads one container's log and searches it. It comes redacted, or a match would confirm a guess at a secret.
 
 import { RE2JS } from "re2js";
 import { mapInSlices, yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { Cluster, LogText } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuseValue } from "../../../core/refusal.ts";
-import { redactLog } from "../../../core/secrets/secrets.ts";
-import { cleanLog, type StampedLog } from "../../../core/text/stamped-log.ts";
-import { withoutColours } from "../../../core/text/without-colours.ts";
+import type { StampedLog } from "../../../core/text/stamped-log.ts";
 import type { Period } from "../../../core/time/period.ts";
 import { containerStart, endedWithError } from "./containers.ts";
 import { defaultTail, type LogArgs, logLimits } from "./params.ts";
@@ -100,13 +98,11 @@ function countLinesToRead({ pod, container }: Source, { args, isFiltered, isMerg
   return args.tail ?? (endedWithError(pod, container, args) ? tailAfterFailure : defaultTail);
 }
 
-/** Redacts the log as a whole, since a secret may span lines. Programs put colour codes even inside words. */
-export async function searchLog(raw: StampedLog, matches: Matcher | null): Promise<Pick<SourceLog, "read" | "lines">> {
+export async function searchLog(log: StampedLog, matches: Matcher | null): Promise<Pick<SourceLog, "read" | "lines">> {
   await yieldToEventLoop();
-  const plain = cleanLog(raw, (whole) => withoutColours(whole).replaceAll(/(?<!\r)\r+\n/g, "\n"));
-  const { text, stamps } = cleanLog(plain, redactLog);
+  const { text, stamps } = log;
   const all = text
-    .split("\n")
+    .split(/\r?\n/)
     .map((line, at) => ({ text: line, stamp: stamps?.[at] ?? "" }))
     .filter((line) => line.text !== "");
   if (matches === null) return { read: all.length, lines: all };

@@ -10,7 +10,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { dayMs } from "../../../core/time/duration.ts";
 import type { Period } from "../../../core/time/period.ts";
 import { readPodPattern } from "../../../kubernetes/live/with-rollouts.ts";
-import { checkLogAccess, chooseLogServer, serverClusters } from "./log-server.ts";
+import { checkLogAccess, chooseLogServer, serverClusters, specRedaction } from "./log-server.ts";
 import { toSearchRange } from "./search-logs.ts";
 
 export interface StoredLog {
@@ -18,7 +18,7 @@ export interface StoredLog {
   readonly pod: string;
   /** How many other pods have lines there. */
   readonly others: number;
-  /** The raw log text, with the newest line last. */
+  /** The newest line comes last. */
   readonly text: string;
   readonly more: boolean;
   /** The display name of the log system. */
@@ -53,6 +53,7 @@ export async function readStoredLog(
     namespace,
     cluster: view.matcher,
     pods: await readPodPattern(clusters, object),
+    ...specRedaction(view, clusters),
     ...toSearchRange({ ...period, fromMs: period.fromMs || period.untilMs - defaultSinceMs }),
   };
   const found = await trackWait(server.title, server.logs.lines(query, max));

@@ -13,7 +13,6 @@ import {
   time,
 } from "../../../core/messages/message.ts";
 import type { FoundTrace, FoundTraces, TraceSearchQuery } from "../../../core/ports/trace-search.ts";
-import { redactLog } from "../../../core/secrets/secrets.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import { formatDurationWithFractions } from "../../../core/time/format-age.ts";
 
@@ -30,7 +29,7 @@ export function tracesMessage({ failed, failedCount, slow, query, server, warnin
   const period = flags.hasDates ? "in this period" : `in the last ${formatDuration(query.untilMs - query.fromMs)}`;
   const where = namespace === null ? "" : ` in namespace ${namespace}`;
   const subject: readonly Span[] = [code(service), ...(operation === null ? [] : [", ", code(operation)]), where];
-  const warningParts = warnings.map((message): Part => ({ kind: "text", icon: "warn", text: [redactLog(message)] }));
+  const warningParts = warnings.map((message): Part => ({ kind: "text", icon: "warn", text: [message] }));
   const verb = flags.hasMoreFailed ? "gave" : "has";
   if (failed.length + slow.length === 0)
     return message(`${server} ${verb} no traces of ${service}${where} ${period}.`, [
@@ -63,7 +62,7 @@ function formatCheckHint({ namespace, operation }: TraceSearchQuery): string {
 function renderRow({ id, span, cause, page }: FoundTrace): readonly Piece[] {
   const icon: Icon = span.hasFailed ? "stop" : "wait";
   const link: Span = page === null ? code(id) : { kind: "link", url: page, text: "Open the trace" };
-  const where = redactLog(cause.service === span.service ? cause.name : `${cause.service}: ${cause.name}`);
+  const where = cause.service === span.service ? cause.name : `${cause.service}: ${cause.name}`;
   const why = span.hasFailed
     ? `${where} failed after ${formatDurationWithFractions(cause.tookMs)}`
     : `${where} took ${formatDurationWithFractions(cause.tookMs)}`;
@@ -71,7 +70,7 @@ function renderRow({ id, span, cause, page }: FoundTrace): readonly Piece[] {
     {
       kind: "text",
       icon,
-      text: [bold(formatDurationWithFractions(span.tookMs)), ` ${redactLog(span.name)}, `, time(span.startMs)],
+      text: [bold(formatDurationWithFractions(span.tookMs)), ` ${span.name}, `, time(span.startMs)],
     },
     { kind: "small", text: [...(cause === span ? [] : [why, " · "]), link] },
   ];

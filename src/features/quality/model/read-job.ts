@@ -6,6 +6,7 @@ import type { Validation } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { jobStatus } from "../../../kubernetes/job-status.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { podRedactor } from "../../../kubernetes/pod-output.ts";
 import { selectorText } from "../../../kubernetes/selectors/text.ts";
 import { noResult, type Result, readLog } from "./readers/read-log.ts";
 import type { Format } from "./readers/report.ts";
@@ -34,14 +35,14 @@ export async function readJobResult(context: JobReadContext, job: Live): Promise
   return {
     job: job.ref.name,
     jobUid: job.ref.uid,
-    pod: pod?.name ?? null,
+    pod: pod?.ref.name ?? null,
     at: createdAt(job.object),
     tally: result.tally,
     trouble: isUnexplained ? `The Job failed. ${result.trouble ?? ""}`.trim() : result.trouble,
   };
 }
 
-async function lastPod(cluster: Cluster, { ref, object }: Live): Promise<ObjectRef | null | Refusal> {
+async function lastPod(cluster: Cluster, { ref, object }: Live): Promise<Live | null | Refusal> {
   const kind = await cluster.kindOfManifest("v1", "Pod");
   if (isRefusal(kind)) return kind;
   const labelSelector = selectorText(at(object, "spec", "selector"));
@@ -53,13 +54,16 @@ async function lastPod(cluster: Cluster, { ref, object }: Live): Promise<ObjectR
     .filter((item) => textAt(item, "status", "phase") === phase)
     .toSorted((a, b) => createdAt(b) - createdAt(a));
   if (pod === undefined) return null;
-  return { ...ref, kind, name: textAt(pod, "metadata", "name"), uid: textAt(pod, "metadata", "uid") };
+  return {
+    ref: { ...ref, kind, name: textAt(pod, "metadata", "name"), uid: textAt(pod, "metadata", "uid") },
+    object: pod,
+  };
 }
 
 async function readResult(
   { cluster, format, checkAllowed }: JobReadContext,
   job: Live,
-  pod: ObjectRef,
+  { ref: pod, object }: Live,
 ): Promise<Result | Refusal> {
   if (["completions", "parallelism"].some((key) => numberAt(job.object, 1, "spec", key) > 1))
     return noResult("The Job runs several pods. A validation must run in one.");
@@ -69,5 +73,5 @@ async function readResult(
     return log.code === "no-logs" ? noResult("The Job's container never started, or its log is gone.") : log;
   // The missing part may have held a failed result.
   if (log.more) return noResult("The log could not be read whole. The limit is 4 MB and 100,000 lines.");
-  return readLog(log.text, format, createdAt(job.object));
+  return readLog(log.text, format, { startedAt: createdAt(job.object), redact: podRedactor(object) });
 }

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { mapMessage } from "../../../core/messages/map-message.ts";
 import type { Notice } from "../../../core/records/watch.ts";
-import { redactJson, redactLog } from "../../../core/secrets/secrets.ts";
+import { redact, redactJson } from "../../../core/secrets/secrets.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { Task } from "../loop/tasks.ts";
@@ -36,7 +36,7 @@ export function nextNotice(
   now: number,
 ): NoticeDraft | null {
   const isOpen = observation.state === "open";
-  const message = observation.message === undefined ? null : mapMessage(observation.message, redactLog);
+  const message = observation.message === undefined ? null : mapMessage(observation.message, redact);
   if (isOpen && message === null) throw new Error(`the open observation ${observation.key} has no message`);
   const about = observation.about.slice(0, maxAffectedObjects);
   const content = {

@@ -2,7 +2,6 @@
 
 import { textAt } from "../../../core/json/json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { redactLog } from "../../../core/secrets/secrets.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import type { Answer } from "../answer.ts";
 import { isRejection, statusSentence, toRefusal } from "../refusals.ts";
@@ -24,7 +23,7 @@ const ofRuntime = /^rpc error: code = (?:NotFound|Unknown) desc = .*\bcontainer\
 
 /** The API server passes the kubelet's answer on as it is: a line of text, and no Status. A proxy's page is left out. */
 const plainCause = ({ body, text }: Answer): string =>
-  body !== undefined || text.trimStart().startsWith("<") ? "" : oneLine(redactLog(text.trim()), 300);
+  body !== undefined || text.trimStart().startsWith("<") ? "" : oneLine(text, 300);
 
 export const formatCause = (answer: Answer, path: string): string => plainCause(answer) || statusSentence(answer, path);
 

@@ -1,6 +1,7 @@
 // Starts a command in a pod, with or without a script on its standard input.
 
 import type { ExecCall, ExecStart } from "../../../core/ports/pod-exec.ts";
+import { redactorOf } from "../../../kubernetes/pod-output.ts";
 import { type ExecDeps, openExecSocket, spdyHandshake, webSocketHandshake } from "./open.ts";
 import { openSpdy } from "./spdy.ts";
 import { readExecStream } from "./stream.ts";
@@ -17,6 +18,7 @@ export async function startExec({ api, clock, random }: ExecDeps, call: ExecCall
   if (opened.kind !== "opened") return opened;
 
   const openTransport = hasInput ? openSpdy : openWebSocket;
-  const { ended, close, transport } = readExecStream(opened.socket, { clock, openTransport, onOutput });
+  const redact = redactorOf(api.specs.of(call.pod.namespace ?? "", call.pod.name));
+  const { ended, close, transport } = readExecStream(opened.socket, { clock, redact, openTransport, onOutput });
   return { kind: "started", ended, close, sendInput: transport.sendInput };
 }

@@ -5,6 +5,7 @@ import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { ExecCall, ExecEnd, ExecStream } from "../../../core/ports/pod-exec.ts";
+import type { Redact } from "../../../core/secrets/redact-output.ts";
 import { visible } from "../../../core/text/visible.ts";
 import type { OpenTransport } from "./transport.ts";
 
@@ -14,6 +15,8 @@ const maxStatusBytes = 64 * 1024;
 
 interface StreamOptions<T> extends Pick<ExecCall, "onOutput"> {
   readonly clock: Clock;
+  /** For the runtime's error, which may quote the container's variables. */
+  readonly redact: Redact;
   readonly openTransport: OpenTransport<T>;
 }
 
@@ -23,7 +26,7 @@ interface OpenStream<T> extends Pick<ExecStream, "ended" | "close"> {
 
 export function readExecStream<T extends { ping(): void }>(
   socket: Duplex,
-  { clock, openTransport, onOutput }: StreamOptions<T>,
+  { clock, redact, openTransport, onOutput }: StreamOptions<T>,
 ): OpenStream<T> {
   const { promise: ended, resolve } = Promise.withResolvers<ExecEnd>();
   const over = new AbortController();
@@ -32,7 +35,7 @@ export function readExecStream<T extends { ping(): void }>(
   const close = (why: string): void => {
     over.abort("over");
     socket.destroy();
-    resolve(parseStatus(tryJson(status.toString(), jsonLimits.usual)) ?? { kind: "lost", why });
+    resolve(parseStatus(tryJson(status.toString(), jsonLimits.usual), redact) ?? { kind: "lost", why });
   };
   const onEnd = (): void => close("The connection ended without a result.");
   const transport = openTransport(socket, {
@@ -57,14 +60,14 @@ const notStarted = /OCI runtime exec failed|executable file .*not found|unable t
 const missingProgram = /executable file .*not found|no such file or directory/i;
 
 /** Returns null without a whole Status. A failure without an exit code may come from any hop, while the process goes on. */
-function parseStatus(status: Json | undefined): ExecEnd | null {
+function parseStatus(status: Json | undefined, redact: Redact): ExecEnd | null {
   if (textAt(status, "status") === "Success") return { kind: "exited", exitCode: 0 };
   if (textAt(status, "status") !== "Failure") return null;
   const cause = listAt(status, "details", "causes").find((item) => textAt(item, "reason") === "ExitCode");
   if (textAt(status, "reason") === "NonZeroExitCode" && /^-?[1-9]\d{0,9}$/.test(textAt(cause, "message")))
     return { kind: "exited", exitCode: Number(textAt(cause, "message")) };
   const message = textAt(status, "message");
-  const why = `The cluster reported: “${visible(message.slice(-300))}”.`;
+  const why = `The cluster reported: “${visible(redact(message).slice(-300))}”.`;
   return notStarted.test(message)
     ? { kind: "not-started", why, isMissing: missingProgram.test(message) }
     : { kind: "lost", why };

@@ -2,6 +2,7 @@
 
 import type { Duplex } from "node:stream";
 import type { TerminalCall, TerminalSize, TerminalStart } from "../../../core/ports/pod-terminal.ts";
+import { redactorOf } from "../../../kubernetes/pod-output.ts";
 import { joinOutput } from "./join-output.ts";
 import { type ExecDeps, openExecSocket, webSocketHandshake } from "./open.ts";
 import { readExecStream } from "./stream.ts";
@@ -19,7 +20,8 @@ export async function startTerminal({ api, clock, random }: ExecDeps, call: Term
 
   const socket = opened.socket.pause();
   const output = joinOutput(call.onOutput);
-  const stream = readExecStream(socket, { clock, openTransport: openChannels, onOutput: output.add });
+  const redact = redactorOf(api.specs.of(call.pod.namespace ?? "", call.pod.name));
+  const stream = readExecStream(socket, { clock, redact, openTransport: openChannels, onOutput: output.add });
   const { send } = stream.transport;
   // Source: k8s.io/client-go tools/remotecommand/resize.go.
   const resize = ({ columns, rows }: TerminalSize): void =>

@@ -3,7 +3,8 @@
 import { mapInSlices } from "../../../../core/async/event-loop.ts";
 import { at, type JsonObject } from "../../../../core/json/json.ts";
 import type { Tally, Validation } from "../../../../core/records/quality.ts";
-import { redactLog } from "../../../../core/secrets/secrets.ts";
+import type { Redact } from "../../../../core/secrets/redact-output.ts";
+import { redactedStart } from "../../../../core/secrets/redacted-start.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { readDbt } from "./dbt.ts";
 import { findDocuments } from "./documents.ts";
@@ -26,8 +27,14 @@ const quotedResultPattern = /'(?:success|dbt_schema_version)': |\\"(?:evaluated_
 
 export const noResult = (trouble: string): Result => ({ tally: null, trouble });
 
+interface JobRun {
+  readonly startedAt: number;
+  /** The log is read unredacted, since a mask could break its JSON. Only the names of checks leave it. */
+  readonly redact: Redact;
+}
+
 /** All results in the log count together, and one of them must have the format. */
-export async function readLog(log: string, format: Format, startedAt: number): Promise<Result> {
+export async function readLog(log: string, format: Format, { startedAt, redact }: JobRun): Promise<Result> {
   const { whole, rest, overLimit } = await findDocuments(log);
   if (overLimit !== null) return noResult(`An object in the log ${overLimit}.`);
   const read = await mapInSlices(whole, (document) => {
@@ -49,7 +56,7 @@ export async function readLog(log: string, format: Format, startedAt: number): P
   const trouble = reports.find((report) => report.trouble !== null)?.trouble ?? null;
   return checks.length === 0
     ? noResult(trouble ?? "The result has no checks.")
-    : { tally: tallyChecks(checks), trouble };
+    : { tally: tallyChecks(checks, redact), trouble };
 }
 
 /** Whether the object is a single entry of a result whose beginning is lost. */
@@ -57,11 +64,11 @@ const isFragment = (document: JsonObject): boolean =>
   ["expectation_config", "expectation_type", "unique_id"].some((key) => at(document, key) !== undefined) &&
   ["success", "status"].some((key) => at(document, key) !== undefined);
 
-function tallyChecks(checks: readonly CheckResult[]): Tally {
+function tallyChecks(checks: readonly CheckResult[], redact: Redact): Tally {
   const { passed = [], warned = [], failed = [] } = Object.groupBy(checks, ({ outcome }) => outcome);
   const findings = [...failed, ...warned].slice(0, maxFindings).map(({ name, outcome, detail }) => {
     const details = [outcome === "warned" ? "warning" : "", detail].filter((part) => part !== "").join(", ");
-    const shown = redactLog(name.slice(0, 1_000)).replace(/[\s`\p{C}]+/gu, " ");
+    const shown = redactedStart(name, maxNameLength + 1, redact).start.replace(/[\s`\p{C}]+/gu, " ");
     return `${shown.slice(0, maxNameLength)}${shown.length > maxNameLength ? "…" : ""}${details && ` (${details})`}`;
   });
   return { passed: passed.length, warned: warned.length, failed: failed.length, findings };
