@@ -54,7 +54,10 @@ test("Guarantee (secrets): The password of user:password@host is hidden in specs
   ];
   for (const [user, password = "", host] of logins) {
     assert.equal(variable("RELAY", `${user}${password}${host}`), `${user}***${host}`);
-    assert.equal(redactLog(`dial ${user}${password}${host} failed`), `dial ${user}[redacted: credentials]${host} failed`);
+    assert.equal(
+      redactLog(`dial ${user}${password}${host} failed`),
+      `dial ${user}[redacted: credentials]${host} failed`,
+    );
   }
   assert.equal(variable("RELAY", "till:marmalade@partner.example"), "till:***@partner.example");
   assert.doesNotMatch(redactLog("dial till:Wd4r@T9kL@partner.example:22"), /Wd4r|T9kL/);

@@ -28,7 +28,11 @@ test("Guarantee (secrets): Each value that is hidden in a pod's spec is hidden i
     (value) => podWith({ BASIC_AUTH: `till:${value}` }),
     (value) => podWith({}, { args: ["--token", value] }),
     (value) => podWith({}, { command: ["sh", "-c", `mysql -p${value} till`] }),
-    (value) => podWith({}, { livenessProbe: { httpGet: { httpHeaders: [{ name: "Authorization", value: `Bearer ${value}` }] } } }),
+    (value) =>
+      podWith(
+        {},
+        { livenessProbe: { httpGet: { httpHeaders: [{ name: "Authorization", value: `Bearer ${value}` }] } } },
+      ),
   ];
   const values = fc.stringMatching(/^[G-Z][g-z]{2}\d[A-Za-z\d!+]{1,30}$/);
   const signs = fc.constantFrom(" ", "'", "/", "{", "\n", "=", "\u001b[31m ");

@@ -30,7 +30,9 @@ const rules = [
   { name: "all", when: { actions: ["read", "own", "change"] }, allow: true },
   { name: "commands", when: { verbs: "exec", risks: "free-command" }, approvals: { count: 1, from: "payments-leads" } },
 ];
-const testEnv = await sharedTestEnv({ config: (text) => `${withFreeCommands(rules)(text)}victorialogs: [${server}]\n` });
+const testEnv = await sharedTestEnv({
+  config: (text) => `${withFreeCommands(rules)(text)}victorialogs: [${server}]\n`,
+});
 const { slack, cluster } = testEnv;
 const { objects } = cluster;
 
@@ -65,7 +67,11 @@ async function assertAnswersHidden(commands: readonly string[]): Promise<void> {
 }
 
 test("Guarantee (secrets): What is hidden in a pod's spec is hidden in its log, and no search finds it", async () => {
-  await slack.waitUntil(() => objects.get({ kind: "Pod", ...metadata })?.status?.phase === "Running", "the pod", 60_000);
+  await slack.waitUntil(
+    () => objects.get({ kind: "Pod", ...metadata })?.status?.phase === "Running",
+    "the pod",
+    60_000,
+  );
   cluster.writeLog({ ...metadata, container: "app" }, written);
   await assertAnswersHidden(["logs pod/till -n shop", "logs pod/till -n shop | grep sign"]);
   assert.match(await sendCommand(testEnv, ana, "logs pod/till -n shop --grep Wd4r"), /no matching lines/);
@@ -76,7 +82,11 @@ test("Guarantee (secrets): What is hidden in a pod's spec is hidden in the outpu
   const card = await requestChange(testEnv, ana, "exec pod/till -n shop -- report");
   await approve(testEnv, ben, card);
   const isOutput = (text: string) => text.includes(idOf(card)) && text.includes("sign in");
-  const output = await slack.waitUntil(() => slack.directMessages(ana).map(messageText).find(isOutput), "the output", 60_000);
+  const output = await slack.waitUntil(
+    () => slack.directMessages(ana).map(messageText).find(isOutput),
+    "the output",
+    60_000,
+  );
   assertHidden(output, "exec");
 });
 

@@ -33,5 +33,8 @@ test("without a watch, the pods are listed before their events", async (t) => {
 
   const cluster = clusters.get("dev");
   assert.ok(cluster !== null);
-  assert.match(JSON.stringify(await listEvents(cluster, { namespace: "shop" })), /tried \[redacted: hidden in the spec\]/);
+  assert.match(
+    JSON.stringify(await listEvents(cluster, { namespace: "shop" })),
+    /tried \[redacted: hidden in the spec\]/,
+  );
 });
