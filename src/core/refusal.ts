@@ -50,6 +50,7 @@ export type RefusalCause =
   | "needs-shell"
   | "no-answer"
   | "no-answer-from-token-endpoint"
+  | "row-security"
   | "no-credential"
   | "no-similar-verb"
   /** A name may be mistyped, although the code is not one of syntax. */

@@ -61,7 +61,7 @@ test("the SQL that init prints creates logins that doctor passes, and shows no p
   await sql(adminUrl ?? "", /^BEGIN;.*^COMMIT;/ms.exec(added.out)?.[0] ?? assert.fail(added.err));
   const { out: checked } = await env.cli(["doctor", "--unapproved"]);
   assert.match(checked, /read login.*refuses it the hidden.*does not inherit.*refuses it the hidden/s);
-  assert.match(checked, /With --as-owner, DO blocks run as shop_app/);
+  assert.match(checked, /With --as-owner, scripts run as shop_app/);
   assert.match((await env.init(flags)).err, /There is a database of this name already/);
   const withPassword = await env.init(["--add", "database", "--name", "b", "--url", "postgres://me:hunter2@db.test/b"]);
   assert.match(withPassword.err, /without a user/);

@@ -57,7 +57,7 @@ test("Guarantee (approvals): A value of a named query is bound, and never enters
       "UPDATE orders SET status = 'held' WHERE id = $1;\nINSERT INTO notes (note) VALUES ($2);",
       ["id", "why"],
       ["17", why],
-      { maxRows: 2, timeoutMs: 10_000, write: true, json: false, asOwner: undefined },
+      { maxRows: 2, timeoutMs: 10_000, write: true, json: false, asOwner: undefined, loginView: undefined },
     ],
   );
   assert.deepEqual(ownValues([2], ["17", why, "x"]), [undefined, why]);
@@ -126,7 +126,7 @@ test("asOwner needs the database's key, and that needs an owner", () => {
 test("the version follows what runs, and not the description or the databases", () => {
   const version = (more: object) => toNamedQuery(entry({ sql: "SELECT 1", parameters: {}, ...more })).version;
   assert.equal(version({ description: "Other", databases: ["replica"] }), version({}));
-  for (const more of [{ sql: "SELECT 2" }, { maxRows: 1 }, { timeoutMs: 1 }, { asOwner: true }])
+  for (const more of [{ sql: "SELECT 2" }, { maxRows: 1 }, { timeoutMs: 1 }, { asOwner: true }, { loginView: true }])
     assert.notEqual(version(more), version({}));
 });
 

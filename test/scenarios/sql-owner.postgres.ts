@@ -54,24 +54,24 @@ test("a guarded migration is offered with --as-owner, and then does its work", a
 
   const { asked, ended } = await run(`shop --max-rows 0 --as-owner -- ${text}`);
   assert.match(asked, /not bound by hidden columns, or by row security/);
-  assert.match(asked, /DO blocks and DDL run as shop_app/);
+  assert.match(asked, /All of it runs as shop_app, and it returns no rows/);
   assert.match(ended, /is done/);
   assert.equal(await readValue(shop, "SELECT count(*) FROM pg_constraint WHERE conname = 'one_isbn'"), "0");
 });
 
 test("Guarantee (policy): --as-owner needs the database's key, and a named query takes it only from its entry", async () => {
-  assert.match(await ask(`strict --max-rows 0 --as-owner -- ${addColumn("x")}`), /does not let DO.*allowAsOwner/s);
+  assert.match(await ask(`strict --max-rows 0 --as-owner -- ${addColumn("x")}`), /does not let scripts.*allowAsOwner/s);
   assert.match(await ask("shop add-floor --as-owner"), /fixes the role of add-floor/);
-  assert.match(await ask("shop --max-rows 1 --as-owner -- DELETE FROM books WHERE id = 1"), /this SQL has none/);
+  assert.match(await ask("shop --max-rows 1 --as-owner -- TABLE books"), /returns no rows, and this SQL only reads/);
   assert.match((await run("shop add-shelf")).ended, /is done/);
 });
 
-test("as the owner, a block keeps its bound, and the next statement is the login's", async () => {
+test("as the owner, a script keeps its bound, and all of its statements are the owner's", async () => {
   const all = block("UPDATE books SET copies = 1;");
   assert.match((await run(`shop --max-rows 2 --as-owner -- ${all}`)).ended, /At most 2 rows.*changed 3 rows/);
 
   await run(`shop --max-rows 4 --as-owner -- ${all}; UPDATE books SET isbn = current_user WHERE id = 1`);
-  assert.equal(await readValue(shop, "SELECT isbn FROM books WHERE id = 1"), "shop_write");
+  assert.equal(await readValue(shop, "SELECT isbn FROM books WHERE id = 1"), "shop_app");
 });
 
 test("where the flag can't be added, a block is refused only if it has no way to run its DDL", async () => {

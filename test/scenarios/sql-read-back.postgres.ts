@@ -217,9 +217,9 @@ test("no count starts during a halt, which a new process has not noticed yet", a
   assert.match((await finishBatches(halted, done, { notes: [], wasAnswerLost: true })).message, /has not counted/);
 });
 
-test("a backfill warns of row security, as a plain write does", async () => {
-  const { ended } = await run("sql shop --batch 2 --max-rows 8 -- UPDATE tenants SET n = 1 WHERE n = 0");
-  assert.match(ended, /with a warning.*row security on public.tenants may have hidden rows/s);
+test("a backfill in the login's view counts what still matches in that view", async () => {
+  const { ended } = await run("sql shop --login-view --batch 2 --max-rows 8 -- UPDATE tenants SET n = 1 WHERE n = 0");
+  assert.match(ended, /only the rows that row security shows.*is done \(/);
 });
 
 test("a backfill ends with the rows that still match", async (t) => {

@@ -96,8 +96,6 @@ test("the results of SQL", async (t) => {
   await t.test("rows that the login can't see are warned of", async () => {
     const { card } = await run("shop -- TABLE documents; SELECT pid FROM pg_stat_activity WHERE wait_event = 'tuple'");
     assert.match(card, /Warning: row security on public.documents.*other logins' sessions.*db slow shop/s);
-    const write = await run("shop --max-rows 1 -- DELETE FROM documents WHERE id = 1");
-    assert.match(write.card, /reported 0 rows. Warning: row security on public.documents/);
   });
 
   await t.test("several SELECTs share one bound, and none changes the settings of the next", async () => {

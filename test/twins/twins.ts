@@ -37,7 +37,7 @@ async function createTwin(t: Teardown): Promise<TestDatabase> {
 function withAllSql(database: TestDatabase): (text: string) => string {
   return (text) => {
     const config = parse(withMaintenance(database)(text));
-    config.policy.rules.push({ name: "backfills", when: { sql: "write", risks: "batches" }, allow: true });
+    config.policy.rules.push({ name: "backfills", when: { sql: ["write", "ddl"], risks: "batches" }, allow: true });
     return stringify(config);
   };
 }

@@ -1,8 +1,20 @@
 // Says in which session SQL runs: its time zone, its role and its settings.
 
-import type { SqlInput } from "../../core/sql/input.ts";
+import { type SqlInput, sqlFindingsOf } from "../../core/records/sql.ts";
+import { formatViewer, needsAllRows } from "../../core/sql/row-security.ts";
 import { refreshCommand } from "../../core/sql/session.ts";
 import { formatDuration } from "../../core/time/duration.ts";
+
+export const formatViewInTitle = ({ loginView }: SqlInput): string =>
+  loginView ? ", on only the rows that row security shows" : "";
+
+/** The card leads with it. */
+export function loginViewLines(sql: SqlInput): readonly string[] {
+  if (!sql.loginView) return [];
+  return [
+    `It sees only the rows that row security shows to ${formatViewer(sql)}. To its conditions and copies, the other rows don't exist.`,
+  ];
+}
 
 export function sessionLines(sql: SqlInput): readonly string[] {
   const { timeZone, isolation, statementTimeoutMs } = sql;
@@ -11,6 +23,7 @@ export function sessionLines(sql: SqlInput): readonly string[] {
     .toSorted();
   return [
     ...roleLines(sql),
+    ...rowSecurityLines(sql),
     ...(sql.hasTemporaryTables ? ["Temporary tables belong to the bot's login, and end with the transaction."] : []),
     ...(timeZone === undefined ? [] : [`Time zone: ${timeZone}`]),
     ...(settings.length === 0 ? [] : [`Settings: ${settings.join(", ")}`]),
@@ -23,7 +36,7 @@ export function sessionLines(sql: SqlInput): readonly string[] {
 export const formatLimit = (ms: number): string => (ms % 1_000 === 0 ? formatDuration(ms) : `${ms}ms`);
 
 function roleLines(sql: SqlInput): readonly string[] {
-  if (sql.asOwner) return asOwnerLines(sql);
+  if (sql.asOwner) return [`All of it runs as ${sql.owner}, and it returns no rows.`];
   const { kind, owner, creator, otherKinds = [], uncounted = [] } = sql;
   const withRefresh = kind === "ddl" ? "DDL and REFRESH run" : "REFRESH runs";
   const runs = uncounted.includes(refreshCommand) ? withRefresh : "DDL runs";
@@ -36,10 +49,8 @@ function roleLines(sql: SqlInput): readonly string[] {
   ];
 }
 
-function asOwnerLines({ owner, creator, uncounted = [] }: SqlInput): readonly string[] {
-  const runs = uncounted.includes(refreshCommand) ? "DO blocks, DDL and REFRESH run" : "DO blocks and DDL run";
-  const lines = [`${runs} as ${owner}. Other statements and CALL run as the bot's login.`];
-  if (creator !== undefined)
-    lines.push(`Objects that CALL creates belong to the bot's role ${creator}, unless the SQL names another.`);
-  return lines;
+function rowSecurityLines(sql: SqlInput): readonly string[] {
+  const isWrite = sql.kind !== "read" && sql.maintenance === undefined;
+  const isGuarded = isWrite && needsAllRows(sql) && sqlFindingsOf(sql).hasRowSecurity;
+  return isGuarded ? ["If row security applies to one of its queries, it is rolled back."] : [];
 }

@@ -13,7 +13,7 @@ import { formatDuration } from "../../core/time/duration.ts";
 import type { ChangeCardContent, ChangeDisplay } from "../change-view.ts";
 import { maxScriptOnCard } from "./pod-command.ts";
 import { batchLines } from "./sql-batches.ts";
-import { formatLimit, sessionLines } from "./sql-session.ts";
+import { formatLimit, loginViewLines, sessionLines } from "./sql-session.ts";
 
 /** Of each list. The attached diff has all. */
 const maxOnCard = 6;
@@ -28,7 +28,8 @@ export function sqlDisplay(change: EffectChange): Omit<ChangeDisplay, "json"> | 
   if (sql?.text === undefined) return null;
   const facts = (max: number, shown: SqlInput = sql) =>
     [`Database: ${sql.database} (${change.database?.environment})`, ...factLines(shown, max)].map(visible);
-  const whole = [...facts(Infinity).map((line) => `-- ${line}`), sql.text].join("\n");
+  const view = loginViewLines(sql).map(visible);
+  const whole = [...[...view, ...facts(Infinity)].map((line) => `-- ${line}`), sql.text].join("\n");
   const all: readonly Piece[] = [
     { kind: "code", text: sql.text, isVerbatim: true },
     { kind: "text", text: [facts(Infinity).join("\n")] },
@@ -36,11 +37,13 @@ export function sqlDisplay(change: EffectChange): Omit<ChangeDisplay, "json"> | 
   return {
     card: () => cardContent(sql, facts(maxOnCard, { ...withoutSurprises(sql), effects: [] })),
     // Long SQL would push its database and its bound off the first page.
-    whole: () => (sql.text.length > maxScriptOnCard ? all.toReversed() : all),
+    whole: () => [...view.map(toWarning), ...(sql.text.length > maxScriptOnCard ? all.toReversed() : all)],
     diff: () => `${whole}\n`,
     text: () => whole,
   };
 }
+
+const toWarning = (line: string): Piece => ({ kind: "text", icon: "warn", text: [visible(line)] });
 
 /** Leads with what the text does not show, such as a cascade or a trigger. */
 function cardContent(sql: SqlInput, facts: readonly string[]): ChangeCardContent {
@@ -50,8 +53,9 @@ function cardContent(sql: SqlInput, facts: readonly string[]): ChangeCardContent
   return {
     kind: "parts",
     parts: [
+      ...loginViewLines(sql).map(toWarning),
       textPart(sql.text),
-      ...effects.map((line): Piece => ({ kind: "text", icon: "warn", text: [visible(line)] })),
+      ...effects.map(toWarning),
       { kind: "text", text: [open.join("\n")] },
     ],
     defaults: folded.length === 0 ? [] : [{ kind: "text", text: [folded.join("\n")] }],

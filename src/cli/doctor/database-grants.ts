@@ -39,9 +39,10 @@ function judgeOwner(topic: string, { entry, kind, owner }: Login): readonly Find
 
 function judgeAsOwner(topic: string, { entry, kind, owner }: Login): readonly Finding[] {
   if (kind !== "write" || !owner?.canBecome) return [];
-  if (!entry.allowAsOwner) return [ok(topic, "DO blocks run as this login. “allowAsOwner” would permit --as-owner.")];
+  if (!entry.allowAsOwner)
+    return [ok(topic, "Writes and DO blocks run as this login. “allowAsOwner” would permit --as-owner.")];
 
-  return [ok(topic, `With --as-owner, DO blocks run as ${entry.owner}, past hidden columns and row security.`)];
+  return [ok(topic, `With --as-owner, scripts run as ${entry.owner}, past hidden columns and row security.`)];
 }
 
 function judgeColumns(topic: string, { entry, kind, leaks }: Login): readonly Finding[] {
@@ -78,6 +79,6 @@ function formatLeak({ relation, column, roles }: ColumnLeak): string {
 }
 
 function judgeRowSecurity(topic: string, { secured }: Login): readonly Finding[] {
-  const fix = "List the settings that the policies read under “settings”, or give the login a policy of its own.";
+  const fix = "A write to them needs a tenant that “settings” lists, --as-owner or --login-view.";
   return secured.length === 0 ? [] : [warn(topic, `Row security can hide rows of ${formatNames(secured)}.`, fix)];
 }

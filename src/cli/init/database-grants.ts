@@ -42,7 +42,7 @@ async function askAllowAsOwner(questions: Questions, { allowAsOwner: before = fa
     { value: "off", label: "No" },
     { value: "on", label: "Yes", hint: "for migrations; hidden columns and row security don't bind that role" },
   ];
-  const question = { flag: "allow-as-owner", message: "May an approved DO block run as that role, with --as-owner?" };
+  const question = { flag: "allow-as-owner", message: "May an approved script run as that role, with --as-owner?" };
 
   const allowAsOwner = (await questions.select(question, choices, before ? "on" : "off")) === "on";
   return allowAsOwner === before ? {} : { allowAsOwner };

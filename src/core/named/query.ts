@@ -16,8 +16,10 @@ export interface NamedQuery extends NamedEntry {
   readonly kind: SqlKind;
   readonly maxRows?: number;
   readonly timeoutMs?: number;
-  /** Its DO blocks run as the database's owner. */
+  /** It runs as the database's owner. */
   readonly asOwner?: boolean;
+  /** It means only the rows that row security shows. */
+  readonly loginView?: boolean;
   /** A digest of all that decides what runs. The approval of a run or a schedule holds for this version. */
   readonly version: string;
 }

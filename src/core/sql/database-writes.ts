@@ -70,7 +70,7 @@ export type WriteEnd =
 
 export type RollbackCause =
   | { readonly kind: "timeout" | "stopped" | "lost" | "not-counted" }
-  | { readonly kind: "refused"; readonly message: string }
+  | { readonly kind: "refused" | "row-security"; readonly message: string }
   | { readonly kind: "too-many-rows" | "too-few-rows"; readonly changed: ChangedRows }
   /** What the plan did not show. For `ddl`, `names` has the tables that it locked against all use. */
   | { readonly kind: "ddl" | "foreign-table"; readonly names: readonly string[] }

@@ -52,7 +52,7 @@ export type SqlInput = SqlSession & {
   readonly kind: SqlKind;
   /**
    * Its other kinds, whose rules it must pass too. It has `read` if its requester gets rows, as by RETURNING.
-   * A DO block or a CALL is `ddl` and `write`.
+   * A DO block, a CALL and whatever has `asOwner` are `ddl` and `write`.
    */
   readonly otherKinds?: readonly SqlKind[];
   /** The most rows that it may change, summed over all tables, and the most that it returns. null: no bound. */

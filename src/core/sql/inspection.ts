@@ -30,7 +30,7 @@ export interface FoundSession {
   /** Where names are looked up, and which schema `"$user"` stands for. */
   readonly schemas: readonly string[];
   readonly userSchema: string | null;
-  /** The login owns nothing and may create nothing. Asked only for a DO block that holds DDL. */
+  /** The login owns nothing and may create nothing. Asked only for code that may hold DDL. */
   readonly lacksDdlRights?: true;
 }
 
@@ -38,6 +38,8 @@ export interface FoundSession {
 export interface SqlInspection {
   /** If the request had a session. */
   readonly session?: FoundSession;
+  /** A routine that the SQL calls with its own rights, and that holds DDL. Absent if its code takes a role. */
+  readonly ddlRoutine?: string;
   /** For DDL and its like. Its sizes change by themselves. */
   readonly found?: FoundPreview;
   /** Also those behind views and cascades. A partition is listed only if it is foreign. */

@@ -11,9 +11,11 @@ export type SqlSession = {
   readonly timeZone?: string;
   /** The role as which DDL runs. Absent if none is configured, or if no statement runs as it. */
   readonly owner?: string;
-  /** Its DO blocks run as `owner` too. */
+  /** All of it runs as `owner`. */
   readonly asOwner?: true;
-  /** It creates temporary tables. They are the login's, so that its writes can use them. */
+  /** Its requester means only the rows that row security shows to its role. */
+  readonly loginView?: true;
+  /** It creates temporary tables as the login, so that its writes can use them. */
   readonly hasTemporaryTables?: true;
   /** What the script sets, such as a tenant. */
   readonly settings?: SqlSettings;
@@ -34,13 +36,13 @@ export const refreshCommand = "REFRESH MATERIALIZED VIEW";
 export const isBlock = ({ command }: Pick<SqlStatement, "command">): boolean => command === "DO";
 
 /**
- * A write to a catalog counts as DDL for rules, but gets no more rights than a write. So does DO without `asOwner`.
+ * A write to a catalog counts as DDL for rules, but gets no more rights than a write. So does DO.
  * A refresh counts as a write, but the server runs its query as the view's owner, whoever sends it.
  */
 export function runsAsOwner(statement: SqlStatement, { asOwner }: Pick<SqlSession, "asOwner">): boolean {
   const { kind, command, writes, temporary } = statement;
-  if (isBlock(statement)) return asOwner === true;
-  if (temporary !== undefined) return false;
+  if (asOwner) return true;
+  if (isBlock(statement) || temporary !== undefined) return false;
 
   return command === refreshCommand || (kind === "ddl" && writes.length === 0);
 }

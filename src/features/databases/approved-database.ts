@@ -18,7 +18,7 @@ export function findApprovedDatabase(deps: Pick<Deps, "systems">, change: Effect
   if (canonicalJson(scope) !== canonicalJson(change.database ?? null))
     return changed("has another environment or other workloads now");
   const { kind, maxRows, timeoutMs, asOwner } = change.input as SqlInput;
-  if (asOwner && !database.entry.allowAsOwner) return changed("no longer lets DO blocks run as its owner");
+  if (asOwner && !database.entry.allowAsOwner) return changed("no longer lets scripts run as its owner");
   const login = kind === "read" ? "read" : "write";
   if (logins[login] === undefined) return changed(`no longer has a login to ${login}`);
   const own = findLongRisk(change.input as SqlInput) === null ? limits[login] : longLimits(database.entry);

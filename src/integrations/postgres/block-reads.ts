@@ -17,7 +17,7 @@ FROM named JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnames
 /** `path` is the login's `search_path`. The session needs `search_path = pg_catalog`. */
 export async function findBlockReads(
   session: Session,
-  blocks: readonly SqlStatement[],
+  blocks: readonly Pick<SqlStatement, "text">[],
   path: readonly string[],
 ): Promise<readonly SqlTable[]> {
   if (blocks.length === 0) return [];

@@ -19,25 +19,41 @@ const securedQuery = `SELECT name FROM pg_catalog.pg_class c JOIN pg_catalog.pg_
   pg_catalog.format('%I.%I', nspname, relname) name
 WHERE relrowsecurity AND $1::pg_catalog.jsonb ? name AND pg_catalog.row_security_active(c.oid) ORDER BY 1`;
 
+const lockedQuery = `SELECT pg_catalog.format('%I.%I', nspname, relname)
+FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
+WHERE relrowsecurity AND pg_catalog.row_security_active(c.oid)
+  AND c.oid IN (SELECT relation FROM pg_catalog.pg_locks WHERE pid = pg_catalog.pg_backend_pid())`;
+
 const sessionViews = /\.pg_stat_(?:activity|statements|replication|wal_receiver|ssl|gssapi|progress_\w+)$/;
 
-/** Returns sentences for the card. */
+/** Those that the plan names, or that its blocks may read. */
+export async function findFilteredTables(session: Session, reach: Reach): Promise<readonly string[]> {
+  const { tables, blockReads = [] } = reach;
+  const all = sqlFindingsOf(reach).hasRowSecurity ? [...tables, ...blockReads] : blockReads;
+  const searched = all.filter(({ operation }) => ["select", "update", "delete"].includes(operation));
+  if (searched.length === 0) return [];
+
+  const { rows } = await session.query(securedQuery, { values: [JSON.stringify(searched.map(({ name }) => name))] });
+  return rows.flat().map(String);
+}
+
+/** Call it after a statement. Its transaction keeps a lock on each table that it has read, also in a routine. */
+export async function findFilteredByLocks(session: Session): Promise<readonly string[]> {
+  return (await session.query(lockedQuery)).rows.flat().map(String);
+}
+
+export function warnOfRowSecurity(filtered: readonly string[]): readonly string[] {
+  const names = visible(formatList([...new Set(filtered)].toSorted(), maxNames));
+  return filtered.length === 0 ? [] : [`Warning: row security on ${names} may have hidden rows from this login.`];
+}
+
+/** Returns sentences for the card, about views. */
 export async function warnOfHiddenRows(session: Session, database: string, reach: Reach): Promise<readonly string[]> {
-  const { blockReads = [] } = reach;
-  const tables = [...reach.tables, ...blockReads];
+  const tables = [...reach.tables, ...(reach.blockReads ?? [])];
   return [
-    ...(await warnOfRowSecurity(session, sqlFindingsOf(reach).hasRowSecurity ? tables : blockReads)),
     ...(await warnOfSessions(session, database, tables)),
     ...(await warnOfHidingViews(session, database, tables)),
   ];
-}
-
-async function warnOfRowSecurity(session: Session, tables: readonly SqlTable[]): Promise<readonly string[]> {
-  if (tables.length === 0) return [];
-  const searched = tables.filter(({ operation }) => ["select", "update", "delete"].includes(operation));
-  const { rows } = await session.query(securedQuery, { values: [JSON.stringify(searched.map(({ name }) => name))] });
-  const names = visible(formatList(rows.flat().map(String), maxNames));
-  return rows.length === 0 ? [] : [`Warning: row security on ${names} may have hidden rows from this login.`];
 }
 
 async function warnOfSessions(

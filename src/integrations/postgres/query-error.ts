@@ -28,6 +28,7 @@ interface QueryErrorParts {
   readonly wasSent?: boolean;
   readonly sqlState?: string | undefined;
   readonly serverMessage?: ServerMessage;
+  readonly filteredTable?: string | undefined;
 }
 
 /** After `timeout`, `aborted` and `lost` the session is over, and a statement that was sent may have run. */
@@ -38,14 +39,18 @@ export class QueryError extends Error {
   readonly wasSent: boolean;
   /** Five letters and digits, for `server`. */
   readonly sqlState: string | null;
+  /** The table whose policy the server did not apply, because `row_security` is off. */
+  readonly filteredTable: string | undefined;
   readonly #serverMessage: ServerMessage | null;
 
-  constructor(kind: QueryErrorKind, { wasSent = true, sqlState = "", serverMessage }: QueryErrorParts = {}) {
+  constructor(kind: QueryErrorKind, parts: QueryErrorParts = {}) {
+    const { wasSent = true, sqlState = "", serverMessage, filteredTable } = parts;
     const code = /^[0-9A-Z]{5}$/.test(sqlState) ? sqlState : null;
     super(code === null ? messages[kind] : `${messages[kind]} (SQLSTATE ${code})`);
     this.kind = kind;
     this.wasSent = wasSent;
     this.sqlState = code;
+    this.filteredTable = filteredTable;
     this.#serverMessage = serverMessage ?? null;
   }
 
@@ -53,4 +58,10 @@ export class QueryError extends Error {
   serverMessage(): ServerMessage | null {
     return this.#serverMessage;
   }
+}
+
+/** A missing right has the same SQLSTATE, and the message may be translated. So the server's function tells them apart. */
+export function findFilteredTable(error: { message: string; routine?: string | undefined }): string | undefined {
+  if (error.routine !== "check_enable_rls") return undefined;
+  return /["«»„“](.+)["«»“”]/.exec(error.message)?.[1]?.trim() ?? "a table";
 }

@@ -139,7 +139,7 @@ test("a write as the owner does not commit once the database's key is gone", () 
   const change = { ...sqlChange(entry, input, ""), identity: entry.url };
   const find = (now) => findApprovedDatabase({ systems: { instances: () => [{ database: { entry: now } }] } }, change);
   assert.ok(!isRefusal(find(entry)), find(entry).message);
-  assert.match(find({ ...entry, allowAsOwner: false }).message, /no longer lets DO blocks/);
+  assert.match(find({ ...entry, allowAsOwner: false }).message, /no longer lets scripts/);
 });
 
 test("an approved request keeps its zone when the configuration names another", async () => {

@@ -1,7 +1,7 @@
 // One PGlite for all tests of a process, as a session of the writing login.
 import { messages, PGlite, types } from "@electric-sql/pglite";
 import type { Session } from "../../../src/integrations/postgres/port.ts";
-import { QueryError } from "../../../src/integrations/postgres/query-error.ts";
+import { findFilteredTable, QueryError } from "../../../src/integrations/postgres/query-error.ts";
 
 const database = await PGlite.create();
 await database.exec(`CREATE ROLE reader; CREATE ROLE migrator; CREATE ROLE writer NOINHERIT IN ROLE migrator`);
@@ -29,6 +29,7 @@ export const session: Session = {
       if (!(error instanceof messages.DatabaseError)) throw error;
       throw new QueryError("server", {
         sqlState: error.code,
+        filteredTable: findFilteredTable(error),
         serverMessage: { message: error.message, context: error.where },
       });
     }

@@ -1,5 +1,6 @@
 // Builds the plan of SQL. The facts of the catalog are in its digest; the estimate and the backup are not.
 
+import { formatViewInTitle } from "../../../changes/display/sql-session.ts";
 import { draft } from "../../../changes/drafts/change.ts";
 import { sqlChange, sqlRisks } from "../../../changes/drafts/database.ts";
 import type { Draft } from "../../../core/records/plan.ts";
@@ -12,6 +13,7 @@ import type { CommandContext } from "../../../core/verbs/context.ts";
 import { offerWrite } from "../../../features/databases/model/offer-write.ts";
 import { lockLines } from "./input.ts";
 import type { ObservedSql } from "./observe.ts";
+import { offerAsOwner } from "./session/as-owner.ts";
 import { formatOwnerRights } from "./session/owner-rights.ts";
 import { listRowLocks, withPreview, withSurprises } from "./surprises.ts";
 
@@ -22,15 +24,16 @@ export function draftSql(facts: ObservedSql, { requestId }: CommandContext): Dra
       ? facts.input
       : withCatalog(withPreview(facts.input, inspection.found), inspection, facts.statements);
   const asWrite = input.kind === "read" ? offerWrite(input) : null;
+  const asOwner = offerAsOwner(entry, input, inspection?.ddlRoutine);
   return draft({
-    title: `Run ${formatSqlInTitle(facts)} in database ${entry.name}`,
+    title: `Run ${formatSqlInTitle(facts)} in database ${entry.name}${formatViewInTitle(input)}`,
     changes: [sqlChange(entry, input, requestId ?? "")],
     goals: [{ kind: "effect", change: 0 }],
     undo: { kind: "none", because: formatNoUndo(input) },
     risks: withSurprises(sqlRisks(input), inspection?.found),
     highlights: [
       ...estimateLines(facts),
-      ...[asWrite, formatOwnerRights(entry, input), backup].filter((line) => line !== null),
+      ...[asWrite, asOwner, formatOwnerRights(entry, input), backup].filter((line) => line !== null),
     ],
     // Its own time limit must come first, so that its result is saved before the request ends.
     verifyWithinMs: input.timeoutMs + entry.connectTimeoutMs + minuteMs,
@@ -94,6 +97,7 @@ function estimateLines({ input, statements, inspection }: ObservedSql): readonly
   if (!statements.some(({ writes }) => writes.some(({ operation }) => operation !== "truncate"))) return [];
   // The planner would count the finished rows too.
   if (input.batches?.continues !== undefined) return [];
+  if (input.asOwner) return ["Estimate: none, since it could tell of hidden columns or rows."];
   const { estimate, effects } = inspection;
   if (estimate === null) return ["Estimate: none. The planner would run code, or gave no answer."];
   const rounded = estimate < 100 ? estimate : Number(estimate.toPrecision(2));

@@ -11,31 +11,38 @@ import { chooseLimits, type WantedLimits } from "./limits.ts";
 import { checkAlone, needsNoTransaction } from "./maintenance.ts";
 import { addedKinds, checkResultFlags, type ResultFlags } from "./result-flags.ts";
 import { checkAsOwner } from "./session/as-owner.ts";
+import { checkLoginView } from "./session/row-security.ts";
 import type { SqlSource } from "./text.ts";
 
 export interface WantedSql extends WantedLimits, ResultFlags {
   readonly source: SqlSource;
   readonly asOwner?: boolean | undefined;
+  readonly loginView?: boolean | undefined;
 }
+
+/** As the owner, any statement can do what a DO block can. Hidden columns don't bind it, so it returns no rows. */
+const ownerKinds: readonly SqlKind[] = ["ddl", "write"];
+const ownerCode = "statements as the owner";
 
 export function buildInput(
   entry: DatabaseEntry,
   wanted: WantedSql,
   statements: readonly SqlStatement[],
 ): SqlInput | Refusal {
-  const found = [...statements.flatMap(listKinds), ...addedKinds(wanted, statements)];
+  const found = wanted.asOwner ? ownerKinds : [...statements.flatMap(listKinds), ...addedKinds(wanted, statements)];
   const badFlag =
     checkBatchFlag(wanted, statements) ??
     checkAlone(statements, wanted.rows) ??
+    checkAsOwner(wanted, entry, statements) ??
     checkResultFlags(wanted, found) ??
-    checkAsOwner(wanted, entry, statements);
+    checkLoginView(wanted, found);
   if (badFlag !== null) return badFlag;
   const [kind = "read", ...otherKinds] = sqlKinds.filter((one) => found.includes(one)).toReversed();
   const isLong = wanted.isLong || statements.some(needsNoTransaction);
   const limits =
     checkStatements(wanted.source, statements) ?? chooseLimits(entry, [kind, ...otherKinds], { ...wanted, isLong });
   if (isRefusal(limits)) return limits;
-  const hiddenCode = distinct(statements.filter(({ hasHiddenCode }) => hasHiddenCode).map(codeName));
+  const hiddenCode = listHiddenCode(wanted, statements);
   const uncounted = distinct(statements.flatMap(({ uncountable }) => uncountable ?? []));
   const lostData = distinct(statements.flatMap((statement) => statement.lostData));
   const locks = distinct(statements.flatMap(lockLines));
@@ -44,10 +51,7 @@ export function buildInput(
     kind,
     ...(otherKinds.length > 0 && { otherKinds }),
     ...limits,
-    ...(wanted.rows !== undefined && { isExact: true }),
-    ...(wanted.asOwner && { asOwner: true }),
-    ...(wanted.json && { asJson: true }),
-    ...(wanted.batch !== undefined && { batches: { size: wanted.batch } }),
+    ...fromFlags(wanted),
     countable: uncounted.length === 0,
     tables: listTableUses(statements).map(toSqlTable),
     ...(hiddenCode.length > 0 && { hiddenCode }),
@@ -55,6 +59,19 @@ export function buildInput(
     ...(lostData.length > 0 && { lostData }),
     ...(locks.length > 0 && { locks }),
   };
+}
+
+const fromFlags = (wanted: WantedSql): Partial<SqlInput> => ({
+  ...(wanted.rows !== undefined && { isExact: true }),
+  ...(wanted.asOwner && { asOwner: true }),
+  ...(wanted.loginView && { loginView: true }),
+  ...(wanted.json && { asJson: true }),
+  ...(wanted.batch !== undefined && { batches: { size: wanted.batch } }),
+});
+
+function listHiddenCode({ asOwner }: WantedSql, statements: readonly SqlStatement[]): readonly string[] {
+  const code = distinct(statements.filter(({ hasHiddenCode }) => hasHiddenCode).map(codeName));
+  return asOwner ? [...code, ownerCode] : code;
 }
 
 const codeName = ({ command }: SqlStatement): string => (command === "DO" ? "DO block" : command);

@@ -60,7 +60,7 @@ export async function checkQuery(query: NamedQuery, database: DatabaseEntry, par
   if (ddl !== undefined) return `PostgreSQL binds no value in ${ddl.command}, at line ${ddl.line}.`;
   const write = addedKinds({ write: query.kind === "write" }, statements).length > 0;
   const wanted = { source: { text, values: parameters }, maxRows: 1, timeoutMs: query.timeoutMs, write };
-  const input = buildInput(database, { ...wanted, asOwner: query.asOwner }, statements);
+  const input = buildInput(database, { ...wanted, asOwner: query.asOwner, loginView: query.loginView }, statements);
   if (isRefusal(input)) return input.message;
   const limited = { ...input, timeoutMs: query.timeoutMs ?? input.timeoutMs };
   const inSession = statements[0]?.frame && withSession(limited, database, statements);

@@ -25,6 +25,7 @@ interface SqlArgs extends ResultFlags {
   readonly batch?: number | undefined;
   readonly timeout: number | undefined;
   readonly asOwner?: boolean | undefined;
+  readonly loginView?: boolean | undefined;
 }
 
 /** Free SQL has the limits that were typed, and a named query those of its entry. */
@@ -34,12 +35,13 @@ export async function chooseSql(
   args: SqlArgs,
 ): Promise<WantedSql | Refusal> {
   const { name } = database.entry;
-  const { rows, write, json, asOwner } = args;
+  const { rows, write, json, asOwner, loginView } = args;
+  const flags = { rows, write, json, asOwner, loginView };
   const inBatches = args.batch !== undefined && { batch: args.batch, isLong: true };
   const free = freeSql(name, args);
   if (!isRefusal(free)) {
     if ((args.query ?? args.values) === undefined)
-      return { source: free, maxRows: args.maxRows, timeoutMs: args.timeout, rows, write, json, asOwner, ...inBatches };
+      return { source: free, maxRows: args.maxRows, timeoutMs: args.timeout, ...flags, ...inBatches };
     const hint = `For a named query leave out the SQL.\n${formatQueries(all, name)}`;
     return refuse("bad-argument", "A name or KEY=VALUE can't go with SQL of your own.", hint);
   }
@@ -53,15 +55,25 @@ export async function chooseSql(
   const source = checkNoLimits(query, args) ?? bindValues(query, name, args.values ?? []);
   if (isRefusal(source)) return source;
   const { maxRows, timeoutMs } = query;
-  return { source, maxRows, timeoutMs, write: query.kind === "write", json, asOwner: query.asOwner };
+  return {
+    source,
+    maxRows,
+    timeoutMs,
+    write: query.kind === "write",
+    json,
+    asOwner: query.asOwner,
+    loginView: query.loginView,
+  };
 }
 
 /** A rule that permits a name would otherwise permit more than its entry says. */
 function checkNoLimits(
   { name }: NamedQuery,
-  { maxRows, rows, timeout, write, batch, asOwner }: SqlArgs,
+  { maxRows, rows, timeout, write, batch, asOwner, loginView }: SqlArgs,
 ): Refusal | null {
   if (asOwner) return refuse("bad-argument", `The configuration fixes the role of ${name}.`, "Leave out --as-owner.");
+  if (loginView)
+    return refuse("bad-argument", `The configuration fixes which rows ${name} sees.`, "Leave out --login-view.");
   const given = {
     "--max-rows": maxRows,
     "--rows": rows,

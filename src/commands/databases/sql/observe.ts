@@ -19,6 +19,7 @@ import { withReturnedRows } from "./returned-rows.ts";
 import { chooseFormatAndZone } from "./session/approved.ts";
 import { checkBlockDdl } from "./session/as-owner.ts";
 import { withFoundSession, withSession } from "./session/choose.ts";
+import { withWaysOn } from "./session/row-security.ts";
 import { checkTemporaryNames } from "./session/temporary.ts";
 import { withWritePlan } from "./write-plan.ts";
 
@@ -68,11 +69,13 @@ export async function observeSql(
     }),
     login === "read" ? null : describeLastBackup(ports, entry, context.requestedAt),
   ]);
-  if (isRefusal(inspection)) return inspection;
+  if (isRefusal(inspection)) return withWaysOn(inspection, entry, input);
   const isNew = approved === undefined && context.approvedStep === undefined;
   const unfit =
     checkTemporaryNames(statements, inspection) ??
-    (isNew ? checkBlockDdl({ entry, input, statements, session: inspection.session }) : null);
+    (isNew
+      ? checkBlockDdl({ entry, input, statements, session: inspection.session, ddlRoutine: inspection.ddlRoutine })
+      : null);
   if (unfit !== null) return unfit;
   const whole = inspection.session === undefined ? input : withFoundSession(input, inspection.session, statements);
   if (isRefusal(whole)) return whole;

@@ -17,7 +17,8 @@ interface Choice {
 export async function withReturnedRows(input: SqlInput, choice: Choice): Promise<SqlInput> {
   const { statements, readLimit, approved, decide } = choice;
   const selects = statements.some(({ command }) => /^(?:SELECT(?! INTO)|VALUES|EXPLAIN|SHOW)/.test(command));
-  if (!selects || input.kind === "read" || input.name !== undefined || (input.maxRows ?? 0) >= readLimit) return input;
+  if (!selects || input.asOwner) return input;
+  if (input.kind === "read" || input.name !== undefined || (input.maxRows ?? 0) >= readLimit) return input;
   const wider = { ...input, maxReturnedRows: readLimit };
   if (approved !== undefined) return findSql(approved)?.maxReturnedRows === undefined ? input : wider;
   const rules = permittingRules(await decide(input));

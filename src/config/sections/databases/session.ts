@@ -41,7 +41,7 @@ export const sessionKeys = {
     check: checkThatText((text) => text !== "none" && /^\P{C}{1,63}$/u.test(text), "is not the name of a role."),
   }),
   allowAsOwner: s.flag(
-    "Lets `sql --as-owner` run `DO` blocks as `owner`, whom hidden columns and row security don't bind. Default: false.",
+    "Lets `sql --as-owner` run a script as `owner`, whom hidden columns and row security don't bind. Default: false.",
   ),
   settings: s.names("The settings that SQL may change with `SET`: the application's own, and those for tuning.", {
     examples: ["app.tenant"],

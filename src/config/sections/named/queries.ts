@@ -34,7 +34,10 @@ const entry = s.object("SQL that `sql` runs by its name.", ["name", "description
   }),
   maxRows: s.whole("The most rows that it may change, which a write must say, or that a read returns.", { minimum: 0 }),
   timeout: s.duration("Its time limit. Default: that of the database."),
-  asOwner: s.flag("Its `DO` blocks run as the database's `owner`. That needs `allowAsOwner` there. Default: false."),
+  asOwner: s.flag(
+    "It runs as the database's `owner`, and returns no rows. That needs `kind: ddl`, and `allowAsOwner` there. Default: false.",
+  ),
+  loginView: s.flag("A write works on only the rows that row security shows, and is not refused. Default: false."),
 });
 
 export const namedQueries = s.list("Named queries for `sql`. Only a rule that names `sql` permits them.", entry, {

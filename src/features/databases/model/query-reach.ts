@@ -2,12 +2,14 @@
 
 import type { SqlInput } from "../../../core/sql/input.ts";
 
-type Query = Pick<SqlInput, "name" | "version" | "owner" | "creator"> & { readonly database: string };
+type Query = Pick<SqlInput, "name" | "version" | "owner" | "creator" | "asOwner"> & { readonly database: string };
 
 export const formatQueryReach = ({ database, name, version }: Query): string =>
   `database ${database} by the query ${name} (version ${version})`;
 
 export function listQueryReach(query: Query): readonly string[] {
   const role = query.owner ?? query.creator;
-  return [formatQueryReach(query), ...(role === undefined ? [] : [`database ${query.database} as the role ${role}`])];
+  const part = query.asOwner ? " with whole scripts" : "";
+  const asRole = role === undefined ? [] : [`database ${query.database}${part} as the role ${role}`];
+  return [formatQueryReach(query), ...asRole];
 }

@@ -111,6 +111,7 @@ export function formatCause(cause: RollbackCause, sql: SqlInput, stopped: string
     case "stopped":
       return stopped;
     case "refused":
+    case "row-security":
       return cause.message;
   }
 }

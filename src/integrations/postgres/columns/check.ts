@@ -96,10 +96,12 @@ async function refuseShown(
 }
 
 function offerColumns(
-  { entry, text, login, statements }: Request,
+  { entry, text, login, statements, session }: Request,
   { find, tables }: { readonly find: FindTable; readonly tables: readonly Table[] },
   found: Inspected,
 ): Inspected {
+  if (session?.asOwner) return found;
+
   const partial = tables.filter(({ columns }) => new Set(columns.map(({ canRead }) => canRead)).size > 1);
   if (partial.length === 0) return isRefusal(found) && entry.hiddenColumns ? nameUnreadable(found, tables) : found;
   const hidden = partial.flatMap(({ fullName, columns }) =>

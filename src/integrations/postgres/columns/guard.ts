@@ -121,7 +121,9 @@ async function checkCopy(
   values: readonly (string | null | undefined)[],
 ): Promise<RollbackCause | null> {
   try {
-    await transaction.queryAsLogin(`EXPLAIN ${text}`, { values, withinMs: ownStatementMs });
+    // Only the login's rights on columns are in question, and not its rows.
+    const settings = { row_security: "on" };
+    await transaction.queryAsLogin(`EXPLAIN ${text}`, { values, settings, withinMs: ownStatementMs });
     return null;
   } catch (error) {
     if (!(error instanceof QueryError) || error.sqlState !== insufficientPrivilege) throw error;

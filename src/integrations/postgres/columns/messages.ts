@@ -34,7 +34,8 @@ export function screenMessages(session: Session, readRunning: () => Running): Se
 
       const sqlState = error.sqlState ?? "";
       const serverMessage = isWithheld(said) ? withheld : withoutValues(said, sqlState, { hidden, statement });
-      throw new QueryError(error.kind, { wasSent: error.wasSent, sqlState, serverMessage });
+      const { kind, wasSent, filteredTable } = error;
+      throw new QueryError(kind, { wasSent, sqlState, serverMessage, filteredTable });
     }
   };
   return { ...session, query };

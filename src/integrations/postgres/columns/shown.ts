@@ -24,7 +24,7 @@ export interface Catalog {
   readonly find: FindTable;
   /** The login's `search_path`. */
   readonly path: readonly string[];
-  /** Hidden columns don't bind such blocks, as their card says. */
+  /** Hidden columns don't bind such a script, as its card says. */
   readonly asOwner?: boolean | undefined;
 }
 
@@ -37,14 +37,14 @@ export const onlyDefines = (statement: SqlStatement): boolean =>
 export async function findShown(session: Session, statement: SqlStatement, catalog: Catalog): Promise<Shown | null> {
   const { kind, explainedWrite, text } = statement;
   if (onlyDefines(statement)) return findConversion(statement, catalog);
+  if (catalog.asOwner) return null;
 
   const open = catalog.hidden.exposures.filter((one) => one.kind !== "view-column");
   const own = open.filter(({ isOwn }) => isOwn || explainedWrite !== undefined);
   if (own.length === 0 && !isCopy(statement)) return null;
 
   const toMend = (found: readonly Exposure[]) => open.filter((one) => found.some((it) => it.relation === one.relation));
-  if (isBlock(statement))
-    return catalog.asOwner ? null : { why: `is a DO block, which could read ${formatOpen(own)}`, toMend: toMend(own) };
+  if (isBlock(statement)) return { why: `is a DO block, which could read ${formatOpen(own)}`, toMend: toMend(own) };
 
   // For the writing login, the facts name every function whose body the bot can't follow.
   const statements = [{ ...statement, ...explainedWrite }];

@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import pg from "pg";
 import { free } from "../../../core/free-buffer.ts";
-import { QueryError } from "../query-error.ts";
+import { findFilteredTable, QueryError } from "../query-error.ts";
 import { createMessageReader, type MessageSink } from "./messages.ts";
 
 type Receiver = Omit<MessageSink, "deliver">;
@@ -36,7 +36,7 @@ export function toQueryError(error: unknown): QueryError {
   const { code, message, detail, hint, position, where: context, file } = error;
   // The server's source file follows the context.
   const serverMessage = { message, detail, hint, position, context, isCut: file === undefined };
-  return new QueryError("server", { sqlState: code, serverMessage });
+  return new QueryError("server", { sqlState: code, serverMessage, filteredTable: findFilteredTable(error) });
 }
 
 /** Gives `pg` whole, bounded messages. What its parser throws ends the connection, and not the process. */

@@ -5,6 +5,7 @@ import { tryJson } from "../../../core/json/read-json.ts";
 import { isRefusal, type Refusal, refuse, withCause, withDetail } from "../../../core/refusal.ts";
 import { ownValues } from "../../../core/sql/bound-values.ts";
 import type { InspectionRequest } from "../../../core/sql/inspection.ts";
+import { formatFiltered, refuseFiltered } from "../../../core/sql/row-security.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
@@ -69,6 +70,8 @@ export function toMistake(
   { statement, prefix }: { readonly statement: SqlStatement; readonly prefix: string },
 ): Refusal | null {
   if (!(error instanceof QueryError)) throw error;
+  if (error.filteredTable !== undefined && request.login === "write")
+    return refuseFiltered(formatFiltered(error.filteredTable, statement.line));
   const position = Number(error.serverMessage()?.position) - prefix.length;
   return refuseMistake(request, statement, { sqlState: error.sqlState ?? "", position });
 }

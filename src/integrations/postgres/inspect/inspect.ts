@@ -10,6 +10,8 @@ import { checkColumns } from "../columns/check.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { inspectInSession } from "../session/find.ts";
+import { withSettings } from "../session/set-local.ts";
+import { checkCode } from "./code/check.ts";
 import { beginReadOnly, estimateRows } from "./explain.ts";
 import { readFacts } from "./facts.ts";
 import { findMistake } from "./prepare.ts";
@@ -45,12 +47,23 @@ const refuseStandby = (name: string): Refusal =>
   );
 
 async function inspectIn(session: Session, request: InspectionRequest): Promise<SqlInspection | Refusal> {
-  return nameSequenceGrant(session, request, await inspectStatements(session, request));
+  const found = await nameSequenceGrant(session, request, await inspectStatements(session, request));
+  if (isRefusal(found) || request.login === "read" || request.session === undefined) return found;
+
+  const code = await checkCode(withRole(session, request), request, found.findings);
+  return isRefusal(code) ? code : { ...found, ...code };
+}
+
+/** With the role as which the writes and the code of the request will run. */
+function withRole(session: Session, { session: { asOwner, owner } = {} }: InspectionRequest): Session {
+  return asOwner && owner !== undefined ? withSettings(session, { role: owner }) : session;
 }
 
 async function inspectStatements(session: Session, request: InspectionRequest): Promise<SqlInspection | Refusal> {
-  const { canPlan, missing, found, hasEventTrigger: _, ...facts } = await readCatalog(session, request);
-  const known = beforeSchemaChange(request.statements, facts.hiddenCode);
+  const { canPlan: isSafeToPlan, missing, found, hasEventTrigger: _, ...facts } = await readCatalog(session, request);
+  // The owner's estimate would tell of hidden columns and rows before any approval.
+  const canPlan = isSafeToPlan && !request.session?.asOwner;
+  const known = beforeSchemaChange(request, facts.hiddenCode);
   const planned = canPlan ? known.filter(({ canExplain }) => canExplain) : [];
   const rows = await estimateRows(session, request, planned);
   if (isRefusal(rows)) return rows;
@@ -65,7 +78,7 @@ async function inspectStatements(session: Session, request: InspectionRequest): 
       cause: "no-such-name",
     };
   const unplanned = canPlan || request.format !== 2 ? [] : known.filter(({ canExplain }) => canExplain);
-  const mistake = await findMistake(session, request, unplanned);
+  const mistake = await findMistake(withRole(session, request), request, unplanned);
   if (mistake !== null) return mistake;
   if (isRefusal(found)) return found;
   const isWhole = request.statements.every((one) => one.writes.length === 0 || planned.includes(one));
@@ -74,11 +87,11 @@ async function inspectStatements(session: Session, request: InspectionRequest): 
 
 /** After these, a statement may use a table or column that does not exist yet. */
 function beforeSchemaChange(
-  statements: readonly SqlStatement[],
+  { statements, session }: InspectionRequest,
   hiddenCode: readonly string[],
 ): readonly SqlStatement[] {
   const first = statements.findIndex(({ kind, hasHiddenCode }) => kind === "ddl" || hasHiddenCode);
-  if (first === -1) return statements;
+  if (first === -1) return session?.asOwner && hiddenCode.length > 0 ? statements.slice(0, 1) : statements;
   // Beside DDL, a function or trigger may change the schema too.
   return statements.slice(0, hiddenCode.length > 0 ? Math.min(first, 1) : first);
 }

@@ -7,7 +7,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Caveat, ReadEnd, ReadFailure, ReadOrder } from "../../../core/sql/database-reads.ts";
 import { screenRead } from "../columns/messages.ts";
 import { traceSources } from "../columns/sources.ts";
-import { warnOfHiddenRows } from "../hidden-rows.ts";
+import { findFilteredByLocks, findFilteredTables, warnOfHiddenRows, warnOfRowSecurity } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { formatServerError } from "../server-error.ts";
@@ -28,23 +28,35 @@ export function runRead(connector: Connector, order: ReadOrder): Promise<ReadEnd
   return connector.withSession(
     { login: order.reach?.explainsWrite ? "write" : "read", requestId, signal, withinMs: timeoutMs + overheadMs },
     async (session) => {
-      const caveats = (await order.checkBeforeSend()) ?? (await begin(connector, session, order));
-      if (isRefusal(caveats)) return caveats;
-      const end = await sendEach(session, order, (_, statement) => send(session, statement, connector.entry));
+      const begun = (await order.checkBeforeSend()) ?? (await begin(connector, session, order));
+      if (isRefusal(begun)) return begun;
+
+      const filtered = [...begun.filtered];
+      const sending = { entry: connector.entry, onFiltered: (tables: readonly string[]) => filtered.push(...tables) };
+      const end = await sendEach(session, order, (_, statement) => send(session, statement, sending));
+      const caveats = [...warnOfRowSecurity(filtered).map(toWarning), ...begun.caveats];
       return end.kind === "rows" ? { ...end, caveats } : end;
     },
   );
 }
 
-/** Returns the caveats. They are found first, since a result of too many bytes closes the connection. */
-async function begin(connector: Connector, session: Session, order: ReadOrder): Promise<Refusal | readonly Caveat[]> {
+const toWarning = (message: string): Caveat => ({ message, isWarning: true });
+
+interface Begun {
+  readonly caveats: readonly Caveat[];
+  /** The tables of the plan whose row security applies to the login. */
+  readonly filtered: readonly string[];
+}
+
+/** The caveats are found first, since a result of too many bytes closes the connection. */
+async function begin(connector: Connector, session: Session, order: ReadOrder): Promise<Refusal | Begun> {
   const { name } = connector.entry;
   const explainsWrite = order.reach?.explainsWrite;
   const hint = "Admin: run countersign doctor";
   try {
     if (!(await beginRead(session, order)).isSuperuser)
       return explainsWrite
-        ? ((await checkMayExplain(connector, session, order.text)) ?? [])
+        ? ((await checkMayExplain(connector, session, order.text)) ?? { caveats: [], filtered: [] })
         : await findCaveats(name, session, order);
     // A read-only transaction does not keep a superuser from reading the server's files, or from ending sessions.
     return refuse(
@@ -58,14 +70,20 @@ async function begin(connector: Connector, session: Session, order: ReadOrder): 
   }
 }
 
-async function findCaveats(name: string, session: Session, order: ReadOrder): Promise<readonly Caveat[]> {
+async function findCaveats(name: string, session: Session, order: ReadOrder): Promise<Begun> {
   const { reach } = order;
   const lag = session.isStandby ? [await describeStandby(session)] : [];
+  const filtered = reach === undefined ? [] : await findFilteredTables(session, reach);
   const warnings = reach === undefined ? [] : await warnOfHiddenRows(session, name, reach);
-  return [...lag, ...warnings.map((message) => ({ message, isWarning: true })), ...(await describeOwnSession(order))];
+  return { caveats: [...lag, ...warnings.map(toWarning), ...(await describeOwnSession(order))], filtered };
 }
 
-async function send(session: Session, order: StatementOrder, entry: DatabaseEntry): Promise<ReadEnd> {
+interface Sending {
+  readonly entry: DatabaseEntry;
+  readonly onFiltered: (tables: readonly string[]) => void;
+}
+
+async function send(session: Session, order: StatementOrder, { entry, onFiltered }: Sending): Promise<ReadEnd> {
   const { text, values, maxRows, maxBytes, timeoutMs, requestId, onNotice } = order;
   // By default, the server's log has the statement but not the application's name.
   const comment = `/* countersign ${requestId.replace(/[^\w-]/g, "")} */ `;
@@ -79,6 +97,8 @@ async function send(session: Session, order: StatementOrder, entry: DatabaseEntr
     // The limit on bytes has closed the connection.
     if (cutBy !== "bytes" && !(await isStillReadOnly(session)))
       return { kind: "left-read-only", sqlState: null, durationMs };
+    if (cutBy !== "bytes" && order.reach !== undefined && !order.reach.explainsWrite)
+      onFiltered(await findFilteredByLocks(session));
     return {
       kind: "rows",
       result: { columns: withSources(columns), rows, cutBy, timeZone: readTimeZone(order) },

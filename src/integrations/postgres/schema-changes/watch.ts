@@ -33,7 +33,7 @@ const maxNotices = 1_000;
 
 export function watchSchema(transaction: Transaction, write: Write, send: Send): SchemaWatch {
   const { sql, statements } = write;
-  if (sql.kind !== "ddl") return { send, finish: async () => ({ kind: "checked" }) };
+  if (sql.kind !== "ddl" || sql.batches !== undefined) return { send, finish: async () => ({ kind: "checked" }) };
 
   // The approvers of a plan without a preview agreed to whatever CASCADE reaches.
   const namesCascades = sql.preview !== undefined;

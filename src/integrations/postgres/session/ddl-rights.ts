@@ -1,4 +1,4 @@
-// Asks whether the login could run any DDL by itself, as it must in a DO block without `--as-owner`.
+// Asks whether the login could run any DDL by itself, as it must in a block or a routine without `--as-owner`.
 
 import type { FoundSession } from "../../../core/sql/inspection.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
@@ -15,7 +15,8 @@ export async function findDdlRights(
   session: Session,
   statements: readonly SqlStatement[],
 ): Promise<Pick<FoundSession, "lacksDdlRights">> {
-  if (statements.every(({ blockDdl }) => blockDdl === undefined)) return {};
+  const isDdl = statements.some(({ kind }) => kind === "ddl");
+  if (!isDdl || !statements.some(({ hasHiddenCode, functions }) => hasHiddenCode || functions.length > 0)) return {};
 
   const { rows } = await session.query(mayDefineQuery);
   return rows[0]?.[0] === "t" ? {} : { lacksDdlRights: true };

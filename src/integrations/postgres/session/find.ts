@@ -4,6 +4,7 @@ import { listAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { FoundSession, InspectionRequest, SqlInspection } from "../../../core/sql/inspection.ts";
+import { writeSettings } from "../../../core/sql/row-security.ts";
 import { type SqlSettings, sessionSettings } from "../../../core/sql/session.ts";
 import { beginReadOnly } from "../inspect/explain.ts";
 import type { Connector, Session } from "../port.ts";
@@ -28,7 +29,9 @@ export async function inspectInSession(
   if (request.session === undefined) return inspect(session);
   const found = await findSession(connector, session, request);
   if (isRefusal(found)) return found;
-  const inspection = await inspect(withSettings(session, sessionSettings({ ...request.session, ...found })));
+  const planned = { ...request.session, ...found };
+  const settings = request.login === "write" ? writeSettings(planned) : sessionSettings(planned);
+  const inspection = await inspect(withSettings(session, settings));
   return isRefusal(inspection) ? inspection : { ...inspection, session: found };
 }
 

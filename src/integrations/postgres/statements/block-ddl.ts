@@ -1,5 +1,5 @@
-// Finds DDL in the body of a DO block, also in the strings that it may execute.
-// It only decides whether `--as-owner` is offered: for rules, every block is DDL and a write.
+// Finds DDL in the body of a DO block or a routine, also in the strings that it may execute. Finds its COMMIT too.
+// The DDL only decides whether `--as-owner` is offered: for rules, every block is DDL and a write.
 
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import { scan, type Token } from "./library.ts";
@@ -18,10 +18,16 @@ const tableChange =
 const roleChange = /^SET (?:LOCAL |SESSION )?ROLE\b|\bSET_CONFIG \( 'role'/i;
 
 export function describeBlock(root: Visit): Pick<SqlStatement, "blockDdl"> {
-  if (root.type !== "DoStmt") return {};
+  return root.type === "DoStmt" ? describeBody(readBlockBody(root)) : {};
+}
 
-  const body = root.node.args?.map((option) => as("DefElem", option)).find((option) => option?.defname === "as");
-  const statements = listStatements(as("String", body?.arg)?.sval ?? "");
+export function readBlockBody({ node }: Visit<"DoStmt">): string {
+  const body = node.args?.map((option) => as("DefElem", option)).find((option) => option?.defname === "as");
+  return as("String", body?.arg)?.sval ?? "";
+}
+
+export function describeBody(body: string): Pick<SqlStatement, "blockDdl"> {
+  const statements = listStatements(body);
 
   // Any login can create temporary tables, and change its own.
   const temporary = statements.flatMap((text) => temporaryCreation.exec(text)?.[1] ?? []);
@@ -29,7 +35,15 @@ export function describeBlock(root: Visit): Pick<SqlStatement, "blockDdl"> {
     temporaryCreation.test(text) || temporary.includes(tableChange.exec(text)?.[1] ?? "");
 
   const holdsDdl = statements.some((text) => ddlStart.test(text) && !isTemporary(text));
-  return holdsDdl ? { blockDdl: { takesRole: statements.some((text) => roleChange.test(text)) } } : {};
+  return holdsDdl ? { blockDdl: { takesRole: takesRole(body) } } : {};
+}
+
+export const takesRole = (body: string): boolean => listStatements(body).some((text) => roleChange.test(text));
+
+/** A column can be called `commit` too, but it is never a whole statement. */
+export function endsTransaction(body: string): boolean {
+  const words = scan(body).tokens.map(({ kind, word }) => (kind === "string" ? "''" : word));
+  return /(?:;|\b(?:BEGIN|THEN|ELSE|LOOP)) (?:COMMIT|ROLLBACK)(?: AND(?: NO)? CHAIN)? ;/.test(words.join(" "));
 }
 
 /** Each as its words, with spaces between them. */

@@ -1,6 +1,7 @@
 // Decides from the text and the catalog whether the rows of a write can be saved, and in which tables.
 
 import type { SqlInput } from "../../../core/sql/input.ts";
+import { needsAllRows } from "../../../core/sql/row-security.ts";
 import type { NoUndo, TableShape } from "../../../core/sql/saved-rows.ts";
 import type { SqlName, SqlStatement } from "../../../core/sql/statements.ts";
 import { lookUpNames } from "../inspect/catalog.ts";
@@ -71,6 +72,9 @@ export async function planSaving(
     return none(`It reaches more than ${maxTables} tables, or more than ${maxColumns} columns.`);
   const [obstacle] = writes.flatMap((write) => findObstacle(write) ?? []);
   if (obstacle !== undefined) return none(obstacle);
+  // A cascade passes row security, but the bot's read of its rows would be refused.
+  const filtered = needsAllRows(script.sql) ? writes.find(({ table }) => table.hasRowSecurity) : undefined;
+  if (filtered !== undefined) return none(`Row security on ${filtered.table.name} may hide rows that it changes.`);
   const code = await findWritingCode(session, script.sql);
   if (code !== undefined) return none(`Hidden code may change other rows: ${code}.`);
   return { kind: "possible", targets, tables: new Map(writes.map((write) => [write.table.id, toPlannedTable(write)])) };

@@ -3,10 +3,11 @@
 import { isRefusal } from "../../../core/refusal.ts";
 import type { RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
+import { formatWaysOn, setsTenant } from "../../../core/sql/row-security.ts";
 import { isBlock } from "../../../core/sql/session.ts";
 import { findBlockReads } from "../block-reads.ts";
 import { ColumnGuard } from "../columns/guard.ts";
-import { warnOfHiddenRows } from "../hidden-rows.ts";
+import { findFilteredTables, warnOfHiddenRows, warnOfRowSecurity } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { watchSchema } from "../schema-changes/watch.ts";
@@ -61,13 +62,21 @@ export async function runInSession(session: Session, write: SteppedWrite): Promi
   });
   const reporter = startReport(write.sql.text);
   const prepared = await prepare(transaction, { ...write, guard }, reporter).catch((error: unknown) => toCause(error));
-  const end = prepared.kind === "ready" ? await commit(transaction, prepared.returned, reporter) : rolledBack(prepared);
+  const end =
+    prepared.kind === "ready"
+      ? await commit(transaction, prepared.returned, reporter)
+      : rolledBack(withWaysOn(prepared, write));
   write.onReport?.(reporter.read());
   // Closing rolls back too. But the locks should be free before the answer, and a pooler would drop its connection.
   // After code it must drop it, since a session's advisory locks outlast a rollback.
   if (end.kind === "rolled-back" && !runsCode(write))
     await transaction.query("ROLLBACK", { withinMs: rollbackMs }).catch(() => undefined);
   return end;
+}
+
+function withWaysOn(cause: RollbackCause, { connector, sql }: Write): RollbackCause {
+  if (cause.kind !== "row-security") return cause;
+  return { ...cause, message: `${cause.message} ${formatWaysOn(connector.entry, sql)}` };
 }
 
 const runsCode = ({ sql }: Write): boolean => sql.kind === "ddl" || (sql.hiddenCode ?? []).length > 0;
@@ -136,11 +145,14 @@ async function listCaveats(
   transaction: Transaction,
   { sql, statements, connector }: Write,
 ): Promise<readonly string[]> {
-  if (statements.every(({ command }) => command === "CREATE VIEW")) return [];
+  if (sql.asOwner || statements.every(({ command }) => command === "CREATE VIEW")) return [];
 
   const { session, schemas } = transaction;
-  const blockReads = sql.asOwner ? [] : await findBlockReads(session, statements.filter(isBlock), schemas);
-  return warnOfHiddenRows(session, connector.entry.name, { ...sql, blockReads });
+  const blockReads = await findBlockReads(session, statements.filter(isBlock), schemas);
+  const reach = { ...sql, blockReads };
+  // Any other write saw all rows, or its card led with the rows that it sees.
+  const filtered = setsTenant(sql) && !sql.loginView ? await findFilteredTables(session, reach) : [];
+  return [...warnOfRowSecurity(filtered), ...(await warnOfHiddenRows(session, connector.entry.name, reach))];
 }
 
 /** Even an error proves no rollback: it may come from a pooler, or from a server that shuts down. */

@@ -5,6 +5,7 @@ import { ownValues } from "../../../core/sql/bound-values.ts";
 import type { RollbackCause, WriteJob } from "../../../core/sql/database-writes.ts";
 import { type HiddenColumn, listHiddenColumns } from "../../../core/sql/hidden-columns.ts";
 import type { SqlRows } from "../../../core/sql/output.ts";
+import { formatFiltered, needsAllRows } from "../../../core/sql/row-security.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { ColumnGuard } from "../columns/guard.ts";
 import { traceSources } from "../columns/sources.ts";
@@ -65,6 +66,8 @@ export async function runStatements(transaction: Transaction, script: Script): P
         beyondLimit: "skip",
         onNotice: reporter.onNotice,
       });
+      const switched = await checkRowSecurity(transaction, sql);
+      if (switched !== null) return switched;
       tags.push(tag);
       if (line !== null) reporter.addStatement(line, tag);
       filled.push(await findFilled(tag));
@@ -78,6 +81,15 @@ export async function runStatements(transaction: Transaction, script: Script): P
   return { kind: "ran", tags, returned, filled };
 }
 
+/** Call it after each statement. The setting is the session's, so code can change it. */
+async function checkRowSecurity(transaction: Transaction, sql: Script["sql"]): Promise<RollbackCause | null> {
+  if (sql.hiddenCode === undefined || !needsAllRows(sql)) return null;
+
+  const { rows } = await transaction.query("SHOW row_security");
+  if (rows[0]?.[0] !== "on") return null;
+  return { kind: "row-security", message: "Its code turned row_security on, so it might see only some of the rows." };
+}
+
 interface Sent extends Pick<SqlStatement, "text" | "line"> {
   readonly prefix: string;
   readonly hidden: readonly HiddenColumn[];
@@ -88,6 +100,8 @@ export function toCause(error: unknown, sent?: Sent): RollbackCause {
   if (!(error instanceof QueryError)) throw error;
   if (error.kind === "too-large") return { kind: "refused", message: "It changed too many tables to count them." };
   if (error.kind !== "server") return { kind: error.kind === "aborted" ? "stopped" : error.kind };
+  if (error.filteredTable !== undefined)
+    return { kind: "row-security", message: formatFiltered(error.filteredTable, sent?.line ?? null) };
   const serverText = formatServerError(error, sent?.text ?? "", sent?.prefix.length ?? Infinity, sent?.hidden) ?? "";
   const cause = { kind: "error", sqlState: error.sqlState, line: sent?.line ?? null, serverText } as const;
   return error.serverMessage()?.isWithheld ? { ...cause, isWithheld: true } : cause;

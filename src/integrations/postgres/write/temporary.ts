@@ -9,10 +9,10 @@ import type { Transaction } from "./transaction.ts";
 export async function shareTemporaryTable(
   transaction: Transaction,
   statement: SqlStatement | undefined,
-  { owner }: SqlSession,
+  { owner, asOwner }: SqlSession,
 ): Promise<void> {
   const table = statement?.temporary === "creates" ? statement.defines[0] : undefined;
-  if (table === undefined || owner === undefined) return;
+  if (table === undefined || owner === undefined || asOwner) return;
 
   await transaction.query(`GRANT ALL ON pg_temp.${quoteName(table.name)} TO ${quoteName(owner)}`);
   // Those of its serial columns.

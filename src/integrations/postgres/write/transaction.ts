@@ -2,7 +2,8 @@
 
 import { listAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
-import { runsAsOwner, type SqlSession, sessionSettings } from "../../../core/sql/session.ts";
+import { writeSettings } from "../../../core/sql/row-security.ts";
+import { runsAsOwner, type SqlSession } from "../../../core/sql/session.ts";
 import type { SqlStatement } from "../../../core/sql/statements.ts";
 import type { QueryOptions, QueryResult, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
@@ -87,7 +88,7 @@ export class Transaction {
     const { sql = {} } = this.#settings;
     await this.query(sql.isolation === undefined ? "BEGIN" : `BEGIN ISOLATION LEVEL ${sql.isolation}`);
     await this.query("SET LOCAL client_encoding = 'UTF8'");
-    await setLocal(this.session, sessionSettings(sql));
+    await setLocal(this.session, writeSettings(sql));
     const [searchPath, jit, schemas, isolation] = (await this.query(readLogin)).rows[0] ?? [];
     this.#loginPlanning = { searchPath: searchPath ?? "", jit: jit ?? "off" };
     this.#schemas = listAt(tryJson(schemas ?? "")).map(String);
@@ -124,7 +125,7 @@ export class Transaction {
   async queryAsLogin(text: string, { statement, ...options }: ApprovedOptions): Promise<QueryResult> {
     const startedAt = performance.now();
     const leftMs = () => Math.max(1, options.withinMs - Math.floor(performance.now() - startedAt));
-    // They can fire deferred triggers, so they run as the login, also before DDL.
+    // They can fire deferred triggers, so they run with the role of writes, also before DDL.
     for (const mode of statement?.setConstraints ?? [])
       await this.#queryApproved(mode, { ...options, values: [], withinMs: leftMs() });
     const withinMs = statement?.setConstraints?.length ? leftMs() : options.withinMs;
@@ -134,12 +135,13 @@ export class Transaction {
   async #queryApproved(text: string, { statement, settings, ...options }: ApprovedOptions): Promise<QueryResult> {
     const { sql = {}, hasOwner } = this.#settings;
     const { owner, statementTimeoutMs = Infinity } = sql;
+    const isOwners = statement === undefined ? sql.asOwner : runsAsOwner(statement, sql);
     await this.#setAll(this.#loginPlanning, options.withinMs);
     await setLocal(this.session, {
-      ...sessionSettings(sql),
+      ...writeSettings(sql),
       ...settings,
       ...(statement && statementTimeoutMs < options.withinMs && { statement_timeout: String(statementTimeoutMs) }),
-      ...(statement && owner !== undefined && runsAsOwner(statement, sql) && { role: owner }),
+      ...(isOwners && owner !== undefined && { role: owner }),
     });
     const result = await this.query(text, options);
     // After an error, the rollback ends the role.

@@ -10,7 +10,7 @@ FROM pg_locks l JOIN pg_class c ON c.oid = l.relation JOIN pg_namespace n ON n.o
 WHERE pid = pg_backend_pid() AND locktype = 'relation' AND relkind IN ('r', 'p', 'v', 'm', 'f')
   AND (mode = 'AccessExclusiveLock' OR (mode = 'RowExclusiveLock' AND relkind = 'f')) ORDER BY 1`;
 
-/** Returns null also for DDL, DO and CALL: they may change the catalog, and `schema-changes/` checks them. */
+/** Returns null also for DDL, DO, CALL and a script as the owner: they may change the catalog, and `schema-changes/` checks them. */
 export async function findUnapproved(
   transaction: Transaction,
   write: Write,
@@ -18,6 +18,7 @@ export async function findUnapproved(
 ): Promise<RollbackCause | null> {
   const { sql, statements } = write;
   if (statements.some(({ kind }) => kind === "ddl")) return null;
+  if (sql.asOwner && sql.batches === undefined) return null;
   if (statements.some(({ uncountable }) => uncountable !== null)) return findNewReach(transaction, write);
   const { rows } = await transaction.query(locksQuery);
   const locks = rows.map(([table, foreign, exclusive]) => ({

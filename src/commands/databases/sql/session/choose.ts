@@ -7,6 +7,7 @@ import type { FoundSession } from "../../../../core/sql/inspection.ts";
 import { runsAsOwner } from "../../../../core/sql/session.ts";
 import type { SqlStatement } from "../../../../core/sql/statements.ts";
 import { visible } from "../../../../core/text/visible.ts";
+import { checkStaysOff, withWaysOn } from "./row-security.ts";
 import { chooseSettings, refuseSet } from "./settings.ts";
 import { chooseTimeouts } from "./timeouts.ts";
 
@@ -18,8 +19,10 @@ export function withSession(
 ): SqlInput | Refusal {
   const { sets = [], isolation, endsInRollback } = statements[0]?.frame ?? {};
   const { owner, timeZone } = entry;
-  const settings = checkOneRoleEach(entry, statements) ?? chooseSettings(entry, statements, input);
+  const settings = checkOneRoleEach(entry, input, statements) ?? chooseSettings(entry, statements, input);
   if (isRefusal(settings)) return settings;
+  const switched = checkStaysOff({ ...input, ...settings });
+  if (switched !== null) return withWaysOn(switched, entry, input);
   const timeouts = chooseTimeouts(sets, input);
   if (isRefusal(timeouts)) return timeouts;
   return {
@@ -28,18 +31,22 @@ export function withSession(
     ...settings,
     ...timeouts,
     ...(owner !== undefined && statements.some((statement) => runsAsOwner(statement, input)) && { owner }),
-    ...(statements.some(({ temporary }) => temporary !== undefined) && { hasTemporaryTables: true }),
+    ...(!input.asOwner && statements.some(({ temporary }) => temporary !== undefined) && { hasTemporaryTables: true }),
     ...(isolation !== undefined && { isolation }),
     ...(endsInRollback && { endsInRollback }),
   };
 }
 
 /** As the owner, its write would get the owner's rights. As the login, its table would get the wrong owner. */
-function checkOneRoleEach({ owner }: DatabaseEntry, statements: readonly SqlStatement[]): Refusal | null {
+function checkOneRoleEach(
+  { owner }: DatabaseEntry,
+  { asOwner }: SqlInput,
+  statements: readonly SqlStatement[],
+): Refusal | null {
   const mixed = statements.find(
     ({ defines, writes, temporary }) => defines.length > 0 && writes.length > 0 && !temporary,
   );
-  if (owner === undefined || mixed === undefined) return null;
+  if (owner === undefined || asOwner || mixed === undefined) return null;
   return refuse(
     "sql-refused",
     `The statement at line ${mixed.line} is DDL and a write. DDL runs as ${owner}, and a write does not.`,

@@ -6,7 +6,7 @@ import type { SqlInput } from "../../../../core/records/sql.ts";
 export function formatOwnerRights({ owner, hiddenColumns = [] }: DatabaseEntry, sql: SqlInput): string | null {
   if (owner === undefined || sql.kind === "read") return null;
   if (sql.asOwner)
-    return `Warning: as ${owner}, its DO blocks are not bound by hidden columns, or by row security unless a table forces it.`;
+    return `Warning: as ${owner}, it is not bound by hidden columns, or by row security unless a table forces it.`;
   const hasHidden = hiddenColumns.length > 0;
   if (sql.hiddenCode !== undefined)
     return `Its code can take the role ${owner}${hasHidden ? ", and so read hidden columns" : ""}.`;

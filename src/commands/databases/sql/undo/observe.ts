@@ -21,6 +21,7 @@ interface Asked {
   readonly database: Database;
   readonly saved: SavedWrite;
   readonly timeoutMs: number | undefined;
+  readonly loginView: boolean | undefined;
 }
 
 interface ObservedUndo {
@@ -33,15 +34,18 @@ interface ObservedUndo {
 
 export async function observeUndo(
   ports: Parameters<typeof observeSql>[0],
-  { database, saved, timeoutMs }: Asked,
+  { database, saved, timeoutMs, loginView }: Asked,
   context: CommandContext,
 ): Promise<ObservedUndo | Refusal> {
   const undo = await database.undo();
-  const observe = (tables: readonly ChangedTable[]) => {
+  const observe = async (tables: readonly ChangedTable[]) => {
     const { text, values } = undo.statement(tables);
     const source = { text: formatSets(saved.sql) + text, values };
     const wanted = { database, source, rows: countRows(tables), maxRows: undefined, timeoutMs };
-    return observeSql(ports, { ...wanted, isUndo: true }, context);
+    const ask = (view: boolean | undefined) => observeSql(ports, { ...wanted, loginView: view, isUndo: true }, context);
+    const found = await ask(saved.sql.loginView ?? loginView);
+    // The write may be older than its table's policy, or than the flag. An undo changes exactly its rows in any view.
+    return isRefusal(found) && found.cause === "row-security" ? ask(true) : found;
   };
 
   // For SQL that the policy denies, the database is asked nothing.

@@ -1,6 +1,7 @@
 // Plans the two uses of a write's saved rows: its undo, which is a write, and seeing them, which is a read.
 // Their plans hold the first request, tables, counts and a keyed digest, and no value.
 
+import { formatViewInTitle } from "../../../../changes/display/sql-session.ts";
 import { draft } from "../../../../changes/drafts/change.ts";
 import { sqlChange, sqlRisks } from "../../../../changes/drafts/database.ts";
 import { retypePart } from "../../../../core/hint.ts";
@@ -28,6 +29,7 @@ interface Asked {
     readonly undo: RequestId | undefined;
     readonly timeout: number | undefined;
     readonly maxRows: number | undefined;
+    readonly loginView?: boolean;
   };
 }
 
@@ -43,10 +45,10 @@ export async function planSavedRows(ports: PlanPorts, asked: Asked, context: Com
 /** With the name of a query beside it, a rule for that query would decide it. */
 function checkArgs({ database, id, args }: Asked): Refusal | null {
   const [flag, ...taken] =
-    args.undo === undefined ? ["--saved-rows", "savedRows", "maxRows"] : ["--undo", "undo", "timeout"];
+    args.undo === undefined ? ["--saved-rows", "savedRows", "maxRows"] : ["--undo", "undo", "timeout", "loginView"];
   const given = Object.entries<unknown>(args).filter(([, value]) => value !== undefined && value !== false);
   if (given.every(([key]) => key === "database" || taken.includes(key))) return null;
-  const message = `${flag} takes no SQL, no named query, and no flag but ${args.undo === undefined ? "--max-rows" : "--timeout"}.`;
+  const message = `${flag} takes no SQL, no named query, and no flag but ${args.undo === undefined ? "--max-rows" : "--timeout and --login-view"}.`;
   return refuse("bad-argument", message, retypePart(`sql ${database.entry.name} ${flag} ${id}`));
 }
 
@@ -59,7 +61,11 @@ async function planUndo(
   if (undoneBy !== null)
     return refuse("no-history", `${id} was already undone by ${undoneBy}.`, `See \`/ops request ${undoneBy}\``);
 
-  const observed = await observeUndo(ports, { database, saved, timeoutMs: args.timeout }, context);
+  const observed = await observeUndo(
+    ports,
+    { database, saved, timeoutMs: args.timeout, loginView: args.loginView },
+    context,
+  );
   if (isRefusal(observed)) return observed;
 
   const drafted = draftSql(observed.facts, context);
@@ -75,7 +81,7 @@ async function planUndo(
   };
   return {
     ...drafted,
-    title: `Undo ${id} in database ${name}`,
+    title: `Undo ${id} in database ${name}${formatViewInTitle(input)}`,
     changes: [sqlChange(database.entry, input, context.requestId ?? "")],
     risks: sqlRisks(input),
     highlights: [

@@ -51,7 +51,7 @@ export async function previewAlterTable(
 function noteUnsure(script: Script, { subtype, def }: AlterTableCmd): void {
   const { unsure } = script;
   if (!keepsDependents.test(subtype ?? "") || as("Constraint", def)?.indexname) unsure.add("dependents");
-  if (subtype === "AT_ChangeOwner") unsure.add("rights");
+  if (/^AT_(?:ChangeOwner|DisableRowSecurity|NoForceRowSecurity)$/.test(subtype ?? "")) unsure.add("rights");
   // A new table may now have old rows below it.
   if (subtype === "AT_AttachPartition" || subtype === "AT_AddInherit") forgetNewTables(script);
 }

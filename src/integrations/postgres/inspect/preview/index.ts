@@ -3,6 +3,8 @@
 import { type Refusal, refuse } from "../../../../core/refusal.ts";
 import type { InspectionRequest } from "../../../../core/sql/inspection.ts";
 import type { FoundPreview } from "../../../../core/sql/preview.ts";
+import { formatFiltered, needsAllRows, refuseFiltered } from "../../../../core/sql/row-security.ts";
+import type { SqlSession } from "../../../../core/sql/session.ts";
 import type { SqlStatement } from "../../../../core/sql/statements.ts";
 import { visible } from "../../../../core/text/visible.ts";
 import type { Session } from "../../port.ts";
@@ -13,7 +15,8 @@ import type { CatalogFacts } from "../facts.ts";
 import { previewDrop, previewDropPart } from "./drop.ts";
 import { forgetAll } from "./follow.ts";
 import type { Parsed } from "./missing.ts";
-import { addLock, attempt, type Script } from "./script.ts";
+import { findFiltered } from "./rights.ts";
+import { addLock, attempt, type Failure, type Script } from "./script.ts";
 import { previewStatement } from "./statement.ts";
 import { sizesQuery } from "./tables.ts";
 
@@ -28,15 +31,15 @@ export async function previewScript(
   // EXPLAIN finds all their mistakes.
   if (isPlain && facts.canPlan) return null;
   if (statements.length === 1 && statements.every(hasOwnPreview)) return null;
-  const script = await startScript(session, path, request.session?.owner);
+  const script = await startScript(session, path, request.session ?? {});
+  const refusesFiltered = request.login === "write" && request.session !== undefined && needsAllRows(request.session);
   let hasCode = facts.hiddenCode.length > 0;
   for (const statement of statements) {
     const parsed = parseAgain(statement);
+    const filtered = refusesFiltered ? await findFiltered(script, parsed) : null;
+    if (filtered !== null) return refuseFiltered(formatFiltered(filtered, statement.line));
     const failure = await previewStatement(script, parsed);
-    if (failure !== null) {
-      const message = `The statement at line ${statement.line} would fail: ${visible(failure.why)}.`;
-      return refuse(failure.isAboutRights ? "target-refuses" : "sql-invalid", message, visible(failure.hint));
-    }
+    if (failure !== null) return refuseFailure(failure, statement);
     const runsQuery = statement.kind !== "ddl" || /^(CreateTableAs|Select)Stmt$/.test(parsed.root.type);
     if (facts.hasEventTrigger || (hasCode && runsQuery)) forgetAll(script);
     hasCode ||= statement.hasHiddenCode;
@@ -46,13 +49,18 @@ export async function previewScript(
   return isPlain || request.login === "read" ? null : summarize(script);
 }
 
+function refuseFailure({ why, hint, isAboutRights }: Failure, { line }: SqlStatement): Refusal {
+  const message = `The statement at line ${line} would fail: ${visible(why)}.`;
+  return refuse(isAboutRights ? "target-refuses" : "sql-invalid", message, visible(hint));
+}
+
 /** The keys of the objects that a statement would drop by name now. It leaves out those that the bot can't look up. */
 export async function findNamedDrops(
   session: Session,
   statement: SqlStatement,
   path: readonly string[],
 ): Promise<readonly string[]> {
-  const script = await startScript(session, path, undefined);
+  const script = await startScript(session, path, {});
   const { type, node } = parseAgain(statement).root;
   if (type === "DropStmt") await previewDrop(script, node);
   if (type !== "AlterTableStmt") return script.found.namedDrops;
@@ -69,11 +77,12 @@ const hasOwnPreview = ({ maintenance, command, locks }: SqlStatement): boolean =
   maintenance !== undefined &&
   !(command === "REINDEX" && locks.some(({ relation, mode }) => relation !== null && mode === "ACCESS EXCLUSIVE"));
 
-async function startScript(session: Session, path: readonly string[], owner: string | undefined): Promise<Script> {
+async function startScript(session: Session, path: readonly string[], { owner, asOwner }: SqlSession): Promise<Script> {
   return {
     session,
     path,
     owner,
+    asOwner: asOwner === true,
     timeZone: (await session.query("SHOW timezone")).rows[0]?.[0] ?? "",
     tables: new Map(),
     words: new Set(),

@@ -10,11 +10,25 @@ import { type Failure, findTable, findType, resolveId, type Script } from "./scr
 
 export async function checkRights(script: Script, parsed: Parsed): Promise<Failure | null> {
   if (script.unsure.has("rights")) return null;
+  // The catalog was asked for the login's rights on rows, and not for the owner's.
+  if (script.asOwner && parsed.statement.kind !== "ddl") return null;
   const checks =
     parsed.statement.kind === "ddl" ? [checkOwner, checkEnumOwner, checkSchema] : [checkTables, checkSetval];
   for (const check of checks) {
     const failure = await check(script, parsed);
     if (failure !== null) return failure;
+  }
+  return null;
+}
+
+/** The first table of a statement whose row security is sure to apply to it. The server finds the others when it runs. */
+export async function findFiltered(script: Script, { statement }: Parsed): Promise<string | null> {
+  const { kind, canExplain, writes, reads } = statement;
+  if (script.asOwner || script.unsure.has("rights") || kind === "ddl" || !canExplain) return null;
+
+  for (const name of [...writes.map(({ relation }) => relation), ...reads]) {
+    const table = await findTable(script, name);
+    if (table?.isFiltered) return table.name;
   }
   return null;
 }

@@ -17,6 +17,7 @@ export interface Script {
   readonly session: Session;
   readonly path: readonly string[];
   readonly owner: string | undefined;
+  readonly asOwner: boolean;
   readonly timeZone: string;
   /** By `nameKey`. `new` holds no row from before the script; `unknown` may. */
   readonly tables: Map<string, Table | "new" | "unknown" | null>;

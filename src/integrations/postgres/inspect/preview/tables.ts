@@ -29,6 +29,8 @@ export interface Table {
   readonly mayRefresh: boolean;
   /** Those that the login has on the table, or on any column. */
   readonly rights: readonly string[];
+  /** Its row security applies to the login. */
+  readonly isFiltered: boolean;
   readonly indexOf: string | null;
   readonly defaultPartition: string | null;
   /** The tables that inherit from it, without partitions. */
@@ -78,6 +80,7 @@ SELECT c.oid AS id, nspname AS schema, format('%I.%I', nspname, relname) AS name
   pg_has_role(ddl.role, relowner, 'USAGE') AS "isOwned", pg_has_role(ddl.role, nspowner, 'USAGE') AS "isSchemaOwned",
   ARRAY(SELECT r FROM unnest('{select,insert,update}'::text[]) r WHERE has_any_column_privilege(c.oid, r)
     UNION SELECT r FROM unnest('{delete,truncate}'::text[]) r WHERE has_table_privilege(c.oid, r)) AS rights,
+  row_security_active(c.oid) AS "isFiltered",
   ${version >= 170_000 ? "has_table_privilege(ddl.role, c.oid, 'MAINTAIN')" : "pg_has_role(ddl.role, relowner, 'USAGE')"} AS "mayRefresh",
   (SELECT indrelid::regclass::text FROM pg_index WHERE indexrelid = c.oid) AS "indexOf",
   (SELECT nullif(partdefid, 0)::regclass::text FROM pg_partitioned_table WHERE partrelid = c.oid) AS "defaultPartition",
