@@ -46,6 +46,15 @@ test("the rest takes new limits, and ignores arguments that were not given", asy
   assert.deepEqual([maxRows, batches.size, timeoutMs], [9, 3, 30_000]);
 });
 
+test("the rest keeps the login's view of its batches, or asks for it", async () => {
+  const stopped = { ...partlyDone, sql: { ...partlyDone.sql, loginView: true } };
+  for (const asked of [{ stopped }, { args: { loginView: true } }]) {
+    const { title, changes } = await plan(asked);
+    assert.equal(changes[0].input.loginView, true);
+    assert.match(title, /only the rows that row security shows/);
+  }
+});
+
 test("the rest is refused together with SQL, a named query or another flag", async () => {
   for (const args of [{ statement: "DELETE FROM users" }, { query: "tidy" }, { asOwner: true }])
     assert.match((await plan({ args })).message, /^--continue takes no SQL/);

@@ -9,7 +9,7 @@ import { as, nameParts, ofType } from "../../statements/tree.ts";
 import { readNodes } from "../../statements/value-flow.ts";
 import { select } from "../catalog.ts";
 
-export interface Source {
+interface Source {
   /** Such as “The DO block at line 3” or “The routine close_orders()”. */
   readonly subject: string;
   readonly body: string;
