@@ -54,7 +54,7 @@ export function takeStep(use: Use, relation: Relation): Step {
   const triggers = relation.triggers
     .filter(({ type }) => (type & (triggerEvents[use.operation] ?? 0)) !== 0)
     .filter(({ columns }) => use.operation !== "update" || columns.length === 0 || overlaps(set, columns))
-    .map((trigger) => ({ ...trigger, sets: findSetColumns(trigger) }));
+    .map((trigger) => ({ ...trigger, sets: findSetColumns(trigger, use.operation) }));
   const setsAny = triggers.some(({ type, sets }) => sets === null && (type & beforeBit) !== 0);
   const changed = { ...use, columns: set && !setsAny ? [...set, ...triggers.flatMap(({ sets }) => sets ?? [])] : null };
   const rules = relation.rules.filter(({ event }) => event === ruleEvents[use.operation]);
