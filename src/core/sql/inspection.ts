@@ -17,6 +17,8 @@ export interface InspectionRequest {
   /** For `$1`, `$2` and so on. */
   readonly values?: readonly (string | null)[];
   readonly requestId?: string;
+  /** Of a named query. */
+  readonly name?: string | undefined;
   /** The bot wrote the text, which puts each saved value back into its own column and returns none. */
   readonly isUndo?: true | undefined;
 }

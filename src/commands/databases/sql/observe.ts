@@ -63,6 +63,7 @@ export async function observeSql(
       statements,
       session,
       format: input.format,
+      name: input.name,
       isUndo,
       ...(values && { values }),
       ...(requestId && { requestId }),

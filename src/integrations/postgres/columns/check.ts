@@ -96,7 +96,7 @@ async function refuseShown(
 }
 
 function offerColumns(
-  { entry, text, login, statements, session }: Request,
+  { entry, text, login, statements, session, name }: Request,
   { find, tables }: { readonly find: FindTable; readonly tables: readonly Table[] },
   found: Inspected,
 ): Inspected {
@@ -108,11 +108,14 @@ function offerColumns(
     columns.flatMap(({ quoted, canRead }) => (canRead ? [] : `${fullName}.${quoted}`)),
   );
   const mayNot = `may not read ${visible(formatList(hidden, 10))}`;
-  const hint = visible(partial.slice(0, 3).map(formatPermitted).join(" "));
+  const mend = name === undefined ? [] : [`Admin: correct the columns of ${name} in namedQueries.`];
+  const hint = visible([...mend, ...partial.slice(0, 3).map(formatPermitted)].join(" "));
   // DDL may change the columns or their grants first.
   const statement = statements.some(({ kind }) => kind === "ddl") ? text : expandStars(text, find);
   if (statement === text) return isRefusal(found) ? refuse(found.code, `${found.message} It ${mayNot}.`, hint) : found;
   const refusal = refuse("target-refuses", `The bot's ${login} login ${mayNot}, so the database refuses “*”.`, hint);
+  // Whoever may run a named query may not be allowed SQL of their own, and its text has no values.
+  if (name !== undefined) return refusal;
   return withFixes([{ statement, script: null, query: null, values: null }], refusal);
 }
 
