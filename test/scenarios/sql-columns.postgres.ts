@@ -81,11 +81,7 @@ test("doctor finds what has changed since", async () => {
       /fail read: .*as staff/,
     ],
     ["GRANT SELECT (id) ON lowered TO shop_read", "", /warn read: .*some columns of views.*lowered/],
-    [
-      `${generated}; GRANT SELECT (tail) ON people TO shop_read`,
-      "ALTER TABLE people DROP tail",
-      /computed from.*tail.*not listed.*tail/s,
-    ],
+    [`${generated}; GRANT SELECT (tail) ON people TO shop_read`, "ALTER TABLE people DROP tail", /computed from.*tail/],
     [
       "ALTER TABLE users ENABLE ROW LEVEL SECURITY",
       "ALTER TABLE users DISABLE ROW LEVEL SECURITY",

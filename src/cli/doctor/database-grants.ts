@@ -65,7 +65,7 @@ function judgeColumns(topic: string, { entry, kind, leaks }: Login): readonly Fi
     ...(failures.length > 0 ? failures : [ok(topic, "The database refuses it the hidden columns.")]),
     ...byRole,
     ...report(warn, "view-columns", ["It can read some columns of views over hidden ones", "Check what those show."]),
-    ...report(warn, "generated", ["It can read columns that are computed from hidden ones", "Check what those show."]),
+    ...report(warn, "generated", ["It can read columns that are computed from hidden ones", runInit(entry)]),
     ...report(warn, "ungranted", [
       "It can't read these columns, which are not listed as hidden",
       `List them, or run: GRANT SELECT (COLUMN) ON TABLE TO ${entry.logins[kind]?.user}`,

@@ -40,8 +40,9 @@ END $$;`;
 
 function columnsSql(list: string, users: readonly string[]): string {
   return `-- Revoking a column does nothing under a grant on its table. So this revokes the table, and grants the other
--- columns that the login could read. It also revokes the views that use a hidden column.
+-- columns that the login could read, except those computed from a hidden one. It also revokes the views that use either.
 SET LOCAL search_path = pg_catalog;
+SET LOCAL jit = off;
 DO $$ DECLARE
   hidden_columns json := ${literal(list)};
   logins name[] := ARRAY[${users.map(literal).join(", ")}];
@@ -50,9 +51,9 @@ DO $$ DECLARE
 BEGIN
   FOR item IN
 ${withHiddenColumns("hidden_columns").replaceAll(/^/gm, "    ")}
-    SELECT login, label, id::regclass AS relation, ARRAY(SELECT attname FROM hidden WHERE id = t.id) AS names
+    SELECT login, label, id::regclass AS relation, ARRAY(SELECT attname FROM with_computed WHERE id = t.id) AS names
     FROM unnest(logins) login, LATERAL (
-      SELECT id, label FROM listed WHERE id IS NULL UNION SELECT id, NULL FROM hidden
+      SELECT id, label FROM listed WHERE id IS NULL UNION SELECT id, NULL FROM with_computed
       UNION SELECT id, NULL FROM views WHERE NOT is_checked AND has_table_privilege(login, id, 'SELECT')) t
   LOOP
     IF item.relation IS NULL THEN RAISE 'There is no column %', item.label; END IF;

@@ -40,13 +40,8 @@ const former = `SELECT attrelid AS id, attnum AS number
       WHERE w.column = attname OR (w.table = relname
         AND concat_ws('.', w.schema, w.table, w.column) IN (SELECT label FROM listed WHERE id IS NULL)))`;
 
-/** Before PostgreSQL 15, a generated column depends on its sources itself. */
-const generated = `SELECT attrelid AS id, a.attnum AS number, a.attname AS name, ${isReadable} AS "isReadable"
-  FROM hidden h JOIN pg_attribute a ON attrelid = h.id AND attgenerated <> ''
-  JOIN pg_attrdef d ON (adrelid, adnum) = (attrelid, a.attnum)
-  JOIN pg_depend ON (refclassid, refobjid, refobjsubid) = ('pg_class'::regclass, h.id, h.attnum)
-  WHERE (classid, objid, objsubid) IN (('pg_attrdef'::regclass, d.oid, 0), ('pg_class'::regclass, attrelid, a.attnum))
-    AND (attrelid, a.attnum) NOT IN (SELECT id, attnum FROM hidden)`;
+const generated = `SELECT id, a.attnum AS number, a.attname AS name, ${isReadable} AS "isReadable"
+  FROM (TABLE with_computed EXCEPT TABLE hidden) c JOIN pg_attribute a ON (attrelid, a.attnum) = (id, c.attnum)`;
 
 /** Those of the triggers, constraints, indexes and policies of such relations, and of triggers with their owner's rights. */
 const functions = `SELECT proname FROM pg_proc WHERE oid IN (
@@ -58,7 +53,7 @@ const functions = `SELECT proname FROM pg_proc WHERE oid IN (
 const asList = (query: string): string => `(SELECT coalesce(json_agg(item), '[]') FROM (${query}) item)`;
 
 /** Its parameters: the list, further columns by number, and the logins. It needs `search_path = pg_catalog`. */
-export const exposureQuery = `${withHiddenColumns("($1::text[])[1]::json", followed)},
+export const exposureQuery = `${withHiddenColumns("($1::text[])[1]::json", { more: followed, viewsOf: "hidden" })},
 logins AS MATERIALIZED (SELECT oid, rolname FROM pg_roles WHERE rolname = current_user OR rolname = ANY ($3::name[])),
 holders AS (SELECT id FROM hidden UNION SELECT id FROM views)
 SELECT ${asList(`SELECT id, attnum AS number, attname AS name, ${fullName("id")} AS relation FROM hidden`)} AS columns,
@@ -74,7 +69,7 @@ SELECT ${asList(`SELECT id, attnum AS number, attname AS name, ${fullName("id")}
     (SELECT relkind <> 'v' FROM pg_class WHERE oid = e.id) AS "hasStatistics",
     bool_or(EXISTS (SELECT FROM pg_index WHERE indrelid = e.id AND indisunique AND e.attnum = ANY (indkey))) AS "isInKey",
     ARRAY(SELECT quote_ident(attname) FROM pg_attribute a WHERE attrelid = e.id AND NOT attisdropped
-      AND (attrelid, a.attnum) NOT IN (SELECT id, attnum FROM hidden) AND has_column_privilege(login, attrelid, a.attnum, 'SELECT')
+      AND (attrelid, a.attnum) NOT IN (SELECT id, attnum FROM with_computed) AND has_column_privilege(login, attrelid, a.attnum, 'SELECT')
       AND (kind = 'table' OR (attname NOT IN (SELECT attname FROM hidden) AND ${isPlainViewColumn}))
       ORDER BY a.attnum < 0, a.attnum) AS harmless
     FROM (${exposures}) e JOIN logins l ON l.oid = login GROUP BY kind, e.id, login, rolname ORDER BY 2, 3`)} AS exposures`;
