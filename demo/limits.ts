@@ -42,7 +42,7 @@ function checkSavedRows({ name }: AnyAction, args: Json, { systems }: Partial<Po
   return refuse(
     "sql-refused",
     `${demoCannot} undo SQL or show saved rows: saving them takes a second session, and its database has only one.`,
-    "It works on a PostgreSQL server, with `undo` in the database's entry.",
+    "It works on a PostgreSQL server.",
   );
 }
 

@@ -36,6 +36,7 @@ export const databaseSections = `databases:
     environment: production
     tls: false
     connectTimeout: 1m # PGlite starts at its first use, and runs one transaction at a time
+    undo: false # saving rows takes a second session
     logins:
       monitor: { user: ${logins.monitor} }
       read: { user: ${logins.read} }

@@ -30,7 +30,13 @@ export function addDatabaseRules(draft: Draft, database: NewDatabase): void {
   draft.manualSteps.push(`Review the new rules (${added}): docs/policy/sql.md`);
 }
 
-/** None permits DDL, or a write whose rows can't be counted. */
+/**
+ * The undo of a DELETE can fire a trigger that the DELETE did not. The bound of the rule for writes still holds, because
+ * the rules must permit a statement before the bot looks for its triggers.
+ */
+const undoWithCode = { verbs: "sql", sql: "write", args: { undo: "r-*" }, risks: "hidden-code" };
+
+/** None permits DDL, or a write whose rows can't be counted, except for an undo. */
 function listRules({ name, environment, logins }: NewDatabase, count: Approvals) {
   const approved = environment === "staging" ? { allow: true } : { approvals: { count, from: "approvers" } };
   const rule = (login: LoginKind, purpose: string, when: JsonObject, effect: JsonObject) =>
@@ -42,6 +48,7 @@ function listRules({ name, environment, logins }: NewDatabase, count: Approvals)
   return [
     ...rule("read", "reads", { sql: "read" }, approved),
     ...rule("write", "writes", { sql: "write" }, { limits: { rows: 100 }, ...approved }),
+    ...rule("write", "undos", undoWithCode, { ...approved, replaces: `db-${name}-writes` }),
     ...outages,
     ...rule("monitor", "sessions", { verbs: ["db cancel", "db kill"] }, approved),
   ];

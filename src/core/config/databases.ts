@@ -35,7 +35,7 @@ export interface DatabaseEntry {
   /** In these, no value is a secret for its row's key alone. Read it with `listTablesWithoutSecrets`. */
   readonly tablesWithoutSecrets?: readonly string[];
   readonly connectTimeoutMs: number;
-  /** With it, the rows before and after each write are saved. */
+  /** Absent if the rows before and after a write are not saved. */
   readonly undo?: { readonly keepForMs: number };
   readonly logins: Readonly<Partial<Record<LoginKind, DatabaseLogin>>>;
   readonly limits: {

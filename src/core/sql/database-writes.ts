@@ -89,6 +89,8 @@ export type RollbackCause =
       readonly serverText: string;
       /** The server's words may quote hidden columns, so `serverText` lacks them. */
       readonly isWithheld?: true;
+      /** For an undo: the lines of its `hiddenCode` whose function was running. */
+      readonly raisedBy?: readonly string[];
     };
 
 export type TransactionStatus =

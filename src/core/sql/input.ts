@@ -89,8 +89,15 @@ export type SqlInput = SqlSession & {
   readonly definitions?: string;
   /** Read it with `sqlFindingsOf`, because older plans lack it. */
   readonly findings?: SqlFindings;
-  /** It commits only once its rows are saved for an undo. `notRestored` has the columns that triggers set. */
-  readonly savesRows?: { readonly keepMs: number; readonly notRestored: readonly string[] };
+  /**
+   * It commits only once its rows are saved for an undo. `notRestored` has the columns that triggers set.
+   * With `mayBeTooLarge`, its approvers know that it commits without them if they are.
+   */
+  readonly savesRows?: {
+    readonly keepMs: number;
+    readonly notRestored: readonly string[];
+    readonly mayBeTooLarge?: true;
+  };
   /** A read shows these rows, and a write restores them. `text` then only describes it, and is never sent. */
   readonly savedRows?: SavedRowsRef;
   /** It is one statement that runs outside a transaction. */

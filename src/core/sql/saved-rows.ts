@@ -61,13 +61,15 @@ export interface SavedRows {
 /** `why` is a sentence that a channel may see. */
 export type NoUndo = { readonly kind: "none"; readonly why: string };
 
-interface PossibleUndo {
+export interface PossibleUndo {
   readonly kind: "possible";
   readonly tables: readonly TableShape[];
   /** The constraints that are NOT VALID, and may reject an old row. Each as `orders_user_fkey of public.orders`. */
   readonly unvalidated: readonly string[];
   /** If triggers overwrite all that the write sets: those columns, each as `public.orders.updated_at`. */
   readonly onlyStamps?: readonly string[];
+  /** One stand-in row for each kind of change in each table, from which the undo's statement follows. */
+  readonly standIns: readonly ChangedTable[];
 }
 
 export interface PresentTables {
@@ -85,6 +87,10 @@ export type UndoBlocker = { readonly table: string; readonly rows: readonly numb
 export interface DatabaseUndo {
   /** Reads only the catalog. */
   forecast(sql: SqlInput, statements: readonly SqlStatement[]): Promise<PossibleUndo | NoUndo | Refusal>;
+  /** Whether the writing login gets two sessions at once, as saving rows needs. */
+  hasSecondSession(): Promise<boolean>;
+  /** Whether the write's rows may have more bytes than are saved. False if it can't tell. */
+  mayBeTooLarge(standIns: readonly ChangedTable[], sql: SqlInput): Promise<boolean>;
   /** Gives the saved columns their present names. The other functions take its tables. */
   followRenames(tables: readonly ChangedTable[], login: "read" | "write"): Promise<PresentTables | Refusal>;
   /** Reads what the reading login may see of the rows, with the settings of their write. Null if it can't tell. */

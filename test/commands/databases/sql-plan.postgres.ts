@@ -61,7 +61,7 @@ test("the card of a write has the whole text, its bound, estimate, locks and bac
     "Estimate: about 500 rows",
     "above the bound of 3",
     "Last backup: 3 hours before",
-    "Undo: not possible",
+    "Undo: possible for 1d",
   ])
     assert.ok(messageText(card).includes(line), `${line} in ${messageText(card)}`);
 });

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sqlChange } from "../../../src/changes/drafts/database.ts";
 import { withUndoForecast } from "../../../src/commands/databases/sql/undo/forecast.ts";
+import { refuse } from "../../../src/core/refusal.ts";
 import { readApprovedRows } from "../../../src/features/databases/undo/find.ts";
 
 const entry = {
@@ -17,11 +18,18 @@ const changesOf = (input: object) => [
   sqlChange(entry, { format: 2, kind: "write", maxRows: 1, tables: [], ...input }, requestId),
 ];
 
-function forecast(input: object, context: object = {}) {
-  const database = {
-    entry,
-    undo: async () => ({ forecast: async () => ({ kind: "possible", tables: [], unvalidated: [] }) }),
+const unreachable = refuse("target-unreachable", "It does not answer.", "Try again.");
+
+/** Its undo can't be planned, which changes only the card's words. */
+function forecast(input: object, context: object = {}, answers: object = {}) {
+  const undo = {
+    forecast: async () => ({ kind: "possible", tables: [], unvalidated: [], standIns: [{}] }),
+    hasSecondSession: async () => true,
+    mayBeTooLarge: async () => false,
+    statement: () => ({ text: "" }),
+    ...answers,
   };
+  const database = { entry, undo: async () => undo, readStatements: async () => unreachable };
   return withUndoForecast({ changes: changesOf(input) }, { database, inspection: {} }, { requestId, ...context });
 }
 
@@ -29,6 +37,20 @@ test("the promise of an undo is part of what is approved, and the undo itself is
   const { changes, undo } = await forecast({});
   assert.deepEqual(changes, changesOf({ savesRows: { keepMs: 60_000, notRestored: [] } }));
   assert.deepEqual([undo.kind, undo.offers[0].invocation.args], ["none", { database: "shop", undo: requestId }]);
+});
+
+test("an approved write keeps its promise, whatever the sizes and the free connections are by then", async () => {
+  const answers = { hasSecondSession: async () => false, mayBeTooLarge: async () => true };
+  for (const more of [{}, { mayBeTooLarge: true }]) {
+    const approved = changesOf({ savesRows: { keepMs: 60_000, notRestored: [], ...more } });
+    assert.deepEqual((await forecast({}, { approved }, answers)).changes, approved);
+  }
+});
+
+test("if the catalog can't be read, a new write has no undo, and an approved one does not run without it", async () => {
+  const answers = { forecast: async () => unreachable };
+  assert.equal((await forecast({}, {}, answers)).undo.because, "not possible. It does not answer.");
+  assert.deepEqual(await forecast({}, { approved: changesOf({ savesRows: {} }) }, answers), unreachable);
 });
 
 test("a plan without an undo says why, and keeps its changes", async () => {

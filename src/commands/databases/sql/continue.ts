@@ -53,7 +53,7 @@ export async function planRest(ports: PlanPorts, asked: Asked, context: CommandC
   const input = { ...facts.input, ...(timeZone && { timeZone }), batches: { ...batches, continues } };
   const title = `Continue ${id} in database ${database.entry.name}${formatViewInTitle(input)}`;
   const draft = { ...draftSql({ ...facts, input }, context), title };
-  return withUndoForecast(draft, { ...facts, database, noUndo: false }, context);
+  return withUndoForecast(draft, { ...facts, ports, database, noUndo: false }, context);
 }
 
 /** The rest keeps the text and the role of its batches, so that is the only way on. */

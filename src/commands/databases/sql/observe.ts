@@ -35,7 +35,7 @@ export interface ObservedSql {
 
 export async function observeSql(
   ports: Pick<Ports, "policy" | "checks" | "clusters" | "clock">,
-  { database, isUndo, ...wanted }: WantedSql & { readonly database: Database; readonly isUndo?: true },
+  { database, undoes, ...wanted }: WantedSql & { readonly database: Database; readonly undoes?: string },
   context: CommandContext,
 ): Promise<ObservedSql | Refusal> {
   const { entry } = database;
@@ -49,7 +49,7 @@ export async function observeSql(
   const isOlder = kept.format === undefined;
   const input = isOlder ? built : withSession(withMaintenance({ ...built, ...kept }, statements), entry, statements);
   if (isRefusal(input)) return input;
-  const decide = (asked: SqlInput) => decideText(ports.policy, { entry, input: asked }, context);
+  const decide = (asked: SqlInput) => decideText(ports.policy, { entry, input: asked, undoes }, context);
   const decision = approved === undefined ? await decide(input) : null;
   if (isRefusal(decision)) return decision;
   // Dispatch words the denial and records it, as for any other plan.
@@ -64,7 +64,7 @@ export async function observeSql(
       session,
       format: input.format,
       name: input.name,
-      isUndo,
+      isUndo: undoes === undefined ? undefined : true,
       ...(values && { values }),
       ...(requestId && { requestId }),
     }),
@@ -94,10 +94,10 @@ export async function observeSql(
 /** The catalog only adds risks and takes the bound away, so it can't make SQL more harmless than its text. */
 export async function decideText(
   policy: PolicyView,
-  { entry, input }: Pick<ObservedSql, "entry" | "input">,
+  { entry, input, undoes }: Pick<ObservedSql, "entry" | "input"> & { readonly undoes?: string | undefined },
   context: CommandContext,
 ): Promise<Decision | Refusal> {
-  const args = { database: entry.name, ...(input.name && { query: input.name }) };
+  const args = { database: entry.name, ...(input.name && { query: input.name }), ...(undoes && { undo: undoes }) };
   const command: SimulatedCommand = { verb: sqlVerb, target: { kind: "everything" }, args, gains: null };
   const question = await policy.simulate(command, context.person, context);
   if (isRefusal(question)) return question;

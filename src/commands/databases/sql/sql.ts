@@ -74,7 +74,8 @@ export const sql = defineChange({
     const facts = isRefusal(wanted) ? wanted : await observeSql(ports, { database, ...wanted }, context);
     const planned = isRefusal(facts) ? facts : await withBatchPlan(database, facts);
     if (isRefusal(planned)) return planned;
-    return withUndoForecast(draftSql(planned, context), { ...planned, database, noUndo: args.noUndo }, context);
+    const asked = { ...planned, ports, database, noUndo: args.noUndo };
+    return withUndoForecast(draftSql(planned, context), asked, context);
   },
   decide: (draft) => draft,
   // An agent can't fill in a form, and the refusal names what is missing.

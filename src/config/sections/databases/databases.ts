@@ -105,9 +105,14 @@ function transportProblems(written: Json): readonly s.Problem[] {
   ];
 }
 
-export function toDatabaseEntry({ workloads, backups, ...read }: s.ValueOf<typeof entry>): DatabaseEntry {
+export function toDatabaseEntry({ workloads, backups, undo: saving, ...read }: s.ValueOf<typeof entry>): DatabaseEntry {
   const [source] = parsePlace(backups ?? "");
-  return { ...read, workloads: workloads.flatMap(parsePlace), ...(source && { backups: source }) };
+  return {
+    ...read,
+    workloads: workloads.flatMap(parsePlace),
+    ...(source && { backups: source }),
+    ...(saving && { undo: saving }),
+  };
 }
 
 function parsePlace(text: string): readonly NamespacedName[] {

@@ -50,6 +50,8 @@ export async function findSavedWrite(
   if (sql.savesRows === undefined) return noRows(id, `${id} has no saved rows, and so no undo. Its card says why.`);
   if (!request.execution?.steps.some(({ state }) => state === "written"))
     return noRows(id, `${id} is not known to have committed.`);
+  if (sql.savesRows.mayBeTooLarge && (await deps.store.savedRows.get(id)) === null)
+    return noRows(id, `${id} has no saved rows: they were too large, or are no longer kept.`);
   const saved = await readSavedRows(deps, id, entry);
   return isRefusal(saved) ? saved : { ...saved, sql, isOwn: isOwner(request.requester, context.person) };
 }

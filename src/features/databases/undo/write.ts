@@ -4,14 +4,16 @@ import type { RequestId } from "../../../core/ids.ts";
 import type { Database } from "../../../core/ports/databases.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { ChangedRows, RollbackCause, WriteEnd, WriteJob } from "../../../core/sql/database-writes.ts";
-import type { SavedRowsRef, SqlInput } from "../../../core/sql/input.ts";
+import type { SavedRowsRef } from "../../../core/sql/input.ts";
 import type { SavedRows } from "../../../core/sql/saved-rows.ts";
 import { formatSqlState } from "../../../core/sql/states.ts";
+import { formatList } from "../../../core/text/format-list.ts";
+import { visible } from "../../../core/text/visible.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { toPresentTables } from "../model/saved-tables.ts";
 import { readApprovedRows, readWrittenSql } from "./find.ts";
 
-type Job = WriteJob & { readonly requestId: RequestId };
+type Job = WriteJob & { readonly requestId: RequestId; readonly onSaved: () => void };
 
 export function writeWithSavedRows(deps: Deps, database: Database, job: Job): Promise<WriteEnd> {
   const { savesRows, savedRows } = job.sql;
@@ -20,8 +22,12 @@ export function writeWithSavedRows(deps: Deps, database: Database, job: Job): Pr
   const { url } = database.entry;
   return database.write({
     ...job,
-    saveRows: (tables) =>
-      store(deps, { request: job.requestId, url, tables, expiresAt: deps.clock.now() + savesRows.keepMs }),
+    async saveRows(tables) {
+      const expiresAt = deps.clock.now() + savesRows.keepMs;
+      const isSaved = await store(deps, { request: job.requestId, url, tables, expiresAt });
+      if (isSaved) job.onSaved();
+      return isSaved;
+    },
   });
 }
 
@@ -64,15 +70,13 @@ async function restore(
 function withoutServerText(cause: RollbackCause): RollbackCause {
   if (cause.kind !== "error") return cause;
   const why = "Nobody gets the database's message, since it may quote saved values.";
-  return { kind: "refused", message: `The undo failed with ${formatSqlState(cause.sqlState)}. ${why}` };
+  const { raisedBy = [] } = cause;
+  const where = raisedBy.length === 0 ? "" : ` It was stopped by ${visible(formatList(raisedBy))}.`;
+  return { kind: "refused", message: `The undo failed with ${formatSqlState(cause.sqlState)}.${where} ${why}` };
 }
 
-/** For the end of a write. */
-export function listSavedNotes(
-  id: RequestId,
-  sql: SqlInput & { readonly database: string },
-  changed: ChangedRows,
-): readonly string[] {
-  if (sql.savesRows === undefined || changed.total === 0) return [];
-  return [`Its rows are saved. The requester can ask for them: \`/ops sql ${sql.database} --saved-rows ${id}\``];
+/** For the end of a write whose rows were saved. */
+export function listSavedNotes(id: RequestId, database: string, changed: ChangedRows): readonly string[] {
+  if (changed.total === 0) return [];
+  return [`Its rows are saved. The requester can ask for them: \`/ops sql ${database} --saved-rows ${id}\``];
 }

@@ -58,12 +58,16 @@ export async function runTransaction(write: Write, database: Database): Promise<
   let report = emptyReport;
   let warningsBeforeCommit = 0;
   let hasWarning = false;
+  let isSaved = false;
+  const onSaved = (): void => {
+    isSaved = true;
+  };
   const onReport: WriteJob["onReport"] = (latest) => {
     report = latest;
   };
   const beforeCommit: WriteJob["beforeCommit"] = (id, changed) => {
     warningsBeforeCommit = report.notices.warnings;
-    const saved = listSavedNotes(request.id, { ...sql, database: step.change.on }, changed);
+    const saved = isSaved ? listSavedNotes(request.id, step.change.on, changed) : [];
     const warnings = listWarnings(report, changed, sql);
     hasWarning = warnings.length > 0;
     transaction = { ...id, changes: [formatAllChanges(changed, sql, report.schema), ...warnings, ...saved].join(" ") };
@@ -73,7 +77,7 @@ export async function runTransaction(write: Write, database: Database): Promise<
   const startedAt = clock.now();
   // The lease is renewed after the last statement. So the server ends the transaction of a silent bot before its lease ends.
   const job = { requestId: request.id, sql, clock, signal: watch.mustStop, idleLimitMs: leaseMs, beforeCommit };
-  const end = await writeWithSavedRows(deps, database, { ...job, onReport });
+  const end = await writeWithSavedRows(deps, database, { ...job, onReport, onSaved });
   const warnedAtCommit = report.notices.warnings > warningsBeforeCommit;
   const tookMs = clock.now() - startedAt;
   const result = await toResult(write, end, { transaction, tookMs, hasWarning, warnedAtCommit });

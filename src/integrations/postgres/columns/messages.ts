@@ -33,13 +33,18 @@ export function screenMessages(session: Session, readRunning: () => Running): Se
       if (!(error instanceof QueryError) || said === null) throw error;
 
       const sqlState = error.sqlState ?? "";
-      const serverMessage = isWithheld(said) ? withheld : withoutValues(said, sqlState, { hidden, statement });
+      const screened = isWithheld(said) ? withheld : withoutValues(said, sqlState, { hidden, statement });
+      const serverMessage = withContext(screened, said);
       const { kind, wasSent, filteredTable } = error;
       throw new QueryError(kind, { wasSent, sqlState, serverMessage, filteredTable });
     }
   };
   return { ...session, query };
 }
+
+/** The context is never shown, and tells which trigger made an undo fail. */
+const withContext = (screened: ServerMessage, { context }: ServerMessage): ServerMessage =>
+  context ? { ...screened, context } : screened;
 
 /** Call it in a transaction, whose settings it leaves as they are. */
 export async function readScreen(session: Session, entry: DatabaseEntry): Promise<HiddenColumns | null> {
@@ -89,7 +94,7 @@ function comesFromCodeWithValues(
   return spelled.some((name) => isCut || hasWord(context, name));
 }
 
-function hasWord(text: string, word: string): boolean {
+export function hasWord(text: string, word: string): boolean {
   const parts = text.split(word);
   return parts.slice(1).some((after, at) => !/^\w/.test(after) && !/\w$/.test(parts[at] ?? ""));
 }

@@ -24,18 +24,15 @@ export interface CatalogFacts extends Omit<SqlInspection, "estimate"> {
 /** `path` is the login's `search_path`. */
 export async function readFacts(
   session: Session,
-  { statements, login, format }: InspectionRequest,
+  { statements, login, format, isUndo }: InspectionRequest,
   path: readonly string[],
 ): Promise<CatalogFacts> {
   const uses = listTableUses(statements);
   const names = [...uses.map(({ relation }) => relation), ...statements.flatMap(codeNames)];
   const find = await lookUpNames(session, path, names);
   const missing = uses.filter(({ relation }) => find("relation", relation).length === 0);
-  const { tables, causes, steps } = await followUses(
-    session,
-    uses.flatMap((use) => toNamedUse(use, find)),
-    format,
-  );
+  const named = uses.flatMap((use) => toNamedUse(use, find));
+  const { tables, causes, steps } = await followUses(session, isUndo ? named.map(asInUndo) : named, format);
   const code = await readCode(session, { statements, steps, find });
   const hidden = code.filter(({ found, place, when }) => when !== "plan" && isHidden(found, { place, login }));
   const rules = steps.flatMap((step) => step.rules);
@@ -72,6 +69,9 @@ function toNamedUse({ relation, operation, lacksWhere, statement }: TableUse, fi
   const { setColumns: columns, hasCascade } = statement;
   return id === undefined ? [] : [{ id, operation, columns, hasCascade, ...(lacksWhere && { lacksWhere }) }];
 }
+
+/** An undo inserts whole rows, so it calls no function of a default. */
+const asInUndo = (use: NamedUse): NamedUse => (use.operation === "insert" ? { ...use, setsAll: true } : use);
 
 type FoundCode = CodeUse & { readonly found: CatalogFunction };
 

@@ -10,6 +10,8 @@ export interface Use {
   /** Those that an update sets. Null: any. */
   readonly columns: readonly string[] | null;
   readonly hasCascade?: boolean;
+  /** An insert that gives a value to every column but the generated ones. */
+  readonly setsAll?: true;
   /** A partition goes by its table's name. Partitions come and go by themselves, and must not void an approval. */
   readonly partitionOf?: string;
   /** What leads to it, as the start of its line on the card. */
@@ -58,7 +60,7 @@ export function takeStep(use: Use, relation: Relation): Step {
   const setsAny = triggers.some(({ type, sets }) => sets === null && (type & beforeBit) !== 0);
   const changed = { ...use, columns: set && !setsAny ? [...set, ...triggers.flatMap(({ sets }) => sets ?? [])] : null };
   const rules = relation.rules.filter(({ event }) => event === ruleEvents[use.operation]);
-  const running = relation.parts.filter((part) => isComputed(part, changed));
+  const running = relation.parts.filter((part) => isComputed(part, changed, relation));
   const queries = running.filter(({ kind }) => kind === "query" || kind === "policy");
   const hasRowSecurity = relation.hasRowSecurity && use.partitionOf === undefined;
   return {
@@ -85,7 +87,8 @@ export function takeStep(use: Use, relation: Relation): Step {
   };
 }
 
-function isComputed({ kind, column }: Part, { operation, columns }: Use): boolean {
+function isComputed({ kind, column }: Part, { operation, columns, setsAll }: Use, { generated }: Relation): boolean {
+  if (kind === "default" && setsAll) return generated.includes(column ?? "");
   if (kind === "query" || kind === "policy") return operation === "select" || operation in ruleEvents;
   if (kind === "default" && operation === "update") return overlaps(columns, [column]);
   return kind !== "statistics" && (operation === "insert" || operation === "update");
@@ -110,13 +113,18 @@ function formatTrigger({ name, isDeferred, sets }: FiredTrigger, table: string):
   return `Trigger ${name} on ${table} ${sets.length === 0 ? "sets nothing" : `only sets ${sets.join(", ")}`}`;
 }
 
-function childUses({ operation, columns, hasCascade }: Use, relation: Relation, name: string): readonly Use[] {
+function childUses({ operation, columns, hasCascade, setsAll }: Use, relation: Relation, name: string): readonly Use[] {
   const isPartitioned = relation.kind === "p";
   if (operation === "create" || (operation === "insert" && !isPartitioned)) return [];
   // An update of the partition key deletes the row from one partition, and inserts it into another.
   const mayMove = isPartitioned && operation === "update" && overlaps(columns, relation.partitionKey);
   const operations = mayMove ? (["update", "delete", "insert"] as const) : [operation];
-  const shared = { columns, ...(hasCascade && { hasCascade }), ...(isPartitioned && { partitionOf: name }) };
+  const shared = {
+    columns,
+    ...(hasCascade && { hasCascade }),
+    ...(setsAll && { setsAll }),
+    ...(isPartitioned && { partitionOf: name }),
+  };
   return relation.children.flatMap((id) => operations.map((one) => ({ ...shared, id, operation: one })));
 }
 

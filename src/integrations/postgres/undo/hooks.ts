@@ -9,6 +9,8 @@ export interface RowHooks {
   readonly send: Transaction["queryAsLogin"];
   /** Called after the count, with all locks held. It leaves the transaction at `useCatalog`. */
   finish(changed: ChangedRows): Promise<RollbackCause | null>;
+  /** Adds what it knows to the failure of a statement. */
+  explain?(cause: RollbackCause): RollbackCause;
   /** Warnings for the card, after `finish`. They hold no value. */
   listCaveats?(): readonly string[];
 }

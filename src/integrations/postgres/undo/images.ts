@@ -74,7 +74,7 @@ async function readTouched(
   const keys = await toExactKeys(own, shape, returned);
   const bound = distinctBy(keys, rowId);
   const before = await readRows(other, shape, { bound });
-  const after = await readRows(own, shape, { bound });
+  const after = await readRows(own, shape, { bound, beyondLimit: "skip" });
   return [...Map.groupBy(touches, (_, at) => rowId(keys[at] ?? null))].map(([id, ofRow]) => [
     id,
     { before: before.get(id) ?? null, after: after.get(id) ?? null, operations: ofRow.map((one) => one.operation) },
@@ -87,7 +87,8 @@ async function readChildren(
   wanted: Parameters<typeof readRows>[2],
 ): Promise<Found> {
   const before = await readRows(other, shape, wanted);
-  const after = await readRows(own, shape, { bound: [...before.values()].map(pickColumns(shape, shape.key)) });
+  const bound = [...before.values()].map(pickColumns(shape, shape.key));
+  const after = await readRows(own, shape, { bound, beyondLimit: "skip" });
   return [...before].map(([id, row]) => [id, { before: row, after: after.get(id) ?? null, operations: [] }]);
 }
 

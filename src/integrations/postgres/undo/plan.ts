@@ -2,7 +2,7 @@
 
 import type { SqlInput } from "../../../core/sql/input.ts";
 import { needsAllRows } from "../../../core/sql/row-security.ts";
-import type { NoUndo, TableShape } from "../../../core/sql/saved-rows.ts";
+import type { ChangedTable, NoUndo, TableShape } from "../../../core/sql/saved-rows.ts";
 import type { SqlName, SqlStatement } from "../../../core/sql/statements.ts";
 import { lookUpNames } from "../inspect/catalog.ts";
 import type { Session } from "../port.ts";
@@ -18,9 +18,11 @@ import {
   listUnvalidated,
   type TableWrite,
 } from "./obstacles.ts";
+import { toStandIn } from "./stand-ins.ts";
 
 export interface PlannedTable {
   readonly shape: TableShape;
+  readonly standIn: ChangedTable;
   readonly hasRowSecurity: boolean;
   /** The foreign keys by which a delete changes other rows. */
   readonly cascades: readonly Reference[];
@@ -129,15 +131,17 @@ const listCascades = ({ references }: Table): readonly Reference[] =>
 function toPlannedTable(write: TableWrite): PlannedTable {
   const { table, operations } = write;
   const { id, name, key, hasRowSecurity } = table;
+  const shape = {
+    id,
+    name,
+    columns: listSavedColumns(table),
+    key: key ?? [],
+    notRestored: listSetDuringUndo(write),
+    setColumns: listSetByWrite(write),
+  };
   return {
-    shape: {
-      id,
-      name,
-      columns: listSavedColumns(table),
-      key: key ?? [],
-      notRestored: listSetDuringUndo(write),
-      setColumns: listSetByWrite(write),
-    },
+    shape,
+    standIn: toStandIn(shape, operations),
     hasRowSecurity,
     cascades: operations.has("delete") ? listCascades(table) : [],
     unvalidated: listUnvalidated(write),

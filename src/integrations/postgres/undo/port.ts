@@ -15,6 +15,8 @@ import { findAltered } from "./catalog.ts";
 import { planSaving } from "./plan.ts";
 import { listReadable } from "./readable.ts";
 import { followRenames } from "./renames.ts";
+import { hasSecondSession } from "./second-session.ts";
+import { mayBeTooLarge } from "./size.ts";
 import { buildUndo } from "./statement.ts";
 
 const withinMs = 10_000;
@@ -28,10 +30,15 @@ export function createUndo(connector: Connector): DatabaseUndo {
 
         const planned = [...plan.tables.values()];
         const tables = planned.map(({ shape }) => shape);
-        const possible = { kind: plan.kind, tables, unvalidated: planned.flatMap(({ unvalidated }) => unvalidated) };
+        const standIns = planned.map(({ standIn }) => standIn).filter(({ rows }) => rows.length > 0);
+        const unvalidated = planned.flatMap((table) => table.unvalidated);
+        const possible = { kind: plan.kind, tables, unvalidated, standIns };
         if (planned.some(({ onlyStamps }) => onlyStamps === null)) return possible;
         return { ...possible, onlyStamps: planned.flatMap(({ onlyStamps }) => onlyStamps ?? []) };
       }),
+    hasSecondSession: () => hasSecondSession(connector),
+    mayBeTooLarge: async (tables, sql) =>
+      (await inCatalog(connector, { login: "write" }, (session) => mayBeTooLarge(session, tables, sql))) === true,
     followRenames: (tables, login) => inCatalog(connector, { login }, (session) => followRenames(session, tables)),
     findBlockers: (tables, session) => findBlockers(connector, tables, session),
     statement(tables) {

@@ -1,5 +1,6 @@
 // Guards an undo: before it, each row must be as the write left it, and after it, as the write found it.
 
+import { type SqlInput, sqlFindingsOf } from "../../../core/records/sql.ts";
 import type { RollbackCause } from "../../../core/sql/database-writes.ts";
 import { type ChangedTable, countRows } from "../../../core/sql/saved-rows.ts";
 import { formatList } from "../../../core/text/format-list.ts";
@@ -8,6 +9,7 @@ import { visible } from "../../../core/text/visible.ts";
 import type { Transaction } from "../write/transaction.ts";
 import { findAltered, readTablesByName } from "./catalog.ts";
 import { compareRestored, countOverwritten, findChanged, type PresentRows, readPresentRows } from "./compare.ts";
+import { listFailedCode } from "./failed-code.ts";
 import type { RowHooks } from "./hooks.ts";
 import { listStamps } from "./obstacles.ts";
 import { buildUndo } from "./statement.ts";
@@ -28,6 +30,7 @@ const changedAgain = (rows: number, { name }: ChangedTable): RollbackCause =>
 export async function startRestoring(
   transaction: Transaction,
   tables: readonly ChangedTable[],
+  sql: Partial<SqlInput> = {},
 ): Promise<RowHooks | RollbackCause> {
   const found = await lockRows(transaction, tables);
   const altered = await findAltered(transaction.session, tables);
@@ -42,15 +45,22 @@ export async function startRestoring(
   const undo = buildUndo(tables);
   const values = undo.bound.map((rows) => JSON.stringify(rows));
   let caveats: readonly string[] = [];
+  let raisedBy: readonly string[] = [];
   return {
     kind: "hooks",
     // Notices are left unread, since they may quote saved values.
     send: (text, { withinMs }) =>
-      transaction.queryAsLogin(text, { withinMs, ...(text === undo.text && { values, settings: inSavedOrder }) }),
+      transaction
+        .queryAsLogin(text, { withinMs, ...(text === undo.text && { values, settings: inSavedOrder }) })
+        .catch((error: unknown) => {
+          raisedBy = listFailedCode(error, sqlFindingsOf(sql).hiddenFunctions);
+          throw error;
+        }),
+    explain: (cause) => (cause.kind === "error" && raisedBy.length > 0 ? { ...cause, raisedBy } : cause),
     async finish({ total }) {
       const restored = await lockRows(transaction, tables);
       caveats = warnOfNotRestored(restored);
-      return findUnrestored(found, restored) ?? findOtherRows(total, countRows(tables));
+      return findUnrestored(found, restored, sql) ?? findOtherRows(total, countRows(tables));
     },
     listCaveats: () => caveats,
   };
@@ -65,13 +75,18 @@ async function lockRows(transaction: Transaction, tables: readonly ChangedTable[
   return rows;
 }
 
-function findUnrestored(found: RowsByTable, restored: RowsByTable): RollbackCause | null {
+function findUnrestored(
+  found: RowsByTable,
+  restored: RowsByTable,
+  { hiddenCode = [] }: Partial<SqlInput>,
+): RollbackCause | null {
+  const code = hiddenCode.length === 0 ? "" : ` The undo ran ${formatList(hiddenCode, maxNames)}.`;
   for (const [table, rows] of restored) {
     const { wrongRows, wrongColumns } = compareRestored(table, rows);
     const columns = wrongColumns.length === 0 ? "" : `, in ${formatList(wrongColumns, maxNames)}`;
     if (wrongRows > 0)
       return refused(
-        `A trigger or a cascade kept ${counted(wrongRows, "row")} of ${table.name} from being restored${columns}.`,
+        `A trigger or a cascade kept ${counted(wrongRows, "row")} of ${table.name} from being restored${columns}.${code}`,
       );
 
     const overwritten = countOverwritten(table, found.get(table) ?? [], rows);

@@ -4,6 +4,7 @@ import type { SqlRow } from "../../../core/sql/output.ts";
 import { quoteName } from "../../../core/sql/quote-name.ts";
 import { pickColumns, savedRowLimits, type TableShape } from "../../../core/sql/saved-rows.ts";
 import { exactValueSettings } from "../exact-values.ts";
+import { QueryError } from "../query-error.ts";
 import { ownStatementMs, type Transaction } from "../write/transaction.ts";
 
 /** Each row of the parameter is `saved.v`. */
@@ -26,14 +27,19 @@ export async function selectFor(
   transaction: Transaction,
   text: string,
   bound: readonly SqlRow[],
-  others?: readonly SqlRow[],
+  {
+    others,
+    beyondLimit = "fail",
+  }: Pick<Wanted, "beyondLimit"> & { readonly others?: readonly SqlRow[] | undefined } = {},
 ): Promise<readonly SqlRow[]> {
   if (bound.length === 0) return [];
   // The protocol adds four bytes to each value.
   const limits = { maxRows: savedRowLimits.maxRows, maxBytes: 3 * savedRowLimits.maxBytes, withinMs: ownStatementMs };
   const values = (others === undefined ? [bound] : [bound, others]).map((rows) => JSON.stringify(rows));
-  const options = { ...limits, values, settings: exactValueSettings };
-  return (await transaction.queryAsLogin(text, options)).rows;
+  const options = { ...limits, values, beyondLimit, settings: exactValueSettings };
+  const { rows, cutBy } = await transaction.queryAsLogin(text, options);
+  if (cutBy) throw new QueryError("too-large");
+  return rows;
 }
 
 /** A statement returns its keys in the session's formats. This gives them in the exact ones, in the same order. */
@@ -46,16 +52,18 @@ interface Wanted {
   /** Default: the bound values are the key. */
   readonly condition?: string;
   readonly lock?: "FOR UPDATE OF t";
+  /** With both, too large a result throws. With `skip`, the transaction can go on. */
+  readonly beyondLimit?: "fail" | "skip";
 }
 
 /** Returns the rows by the `rowId` of their key. */
 export async function readRows(
   transaction: Transaction,
   shape: TableShape,
-  { bound, condition = matching(shape.key, savedValues(shape, shape.key)), lock }: Wanted,
+  { bound, condition = matching(shape.key, savedValues(shape, shape.key)), lock, ...options }: Wanted,
 ): Promise<ReadonlyMap<string, SqlRow>> {
   const columns = shape.columns.map(({ name }) => `t.${quoteName(name)}`).join(", ");
   const text = `SELECT ${columns} FROM ${savedSource(1)} JOIN ${shape.name} t ON ${condition} ${lock ?? ""}`;
   const keyOf = pickColumns(shape, shape.key);
-  return new Map((await selectFor(transaction, text, bound)).map((row) => [rowId(keyOf(row)), row]));
+  return new Map((await selectFor(transaction, text, bound, options)).map((row) => [rowId(keyOf(row)), row]));
 }

@@ -1,4 +1,5 @@
 // Saves the rows of a write before its COMMIT. Its approvers were promised an undo, so without them it rolls back.
+// The one exception is on its card: that they may be too large.
 
 import { mebibyte } from "../../../core/files/read-limited.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -18,6 +19,7 @@ import { planSaving, type SavingPlan } from "./plan.ts";
 import { countBytes } from "./rows.ts";
 
 const tooLarge = `They have more than ${savedRowLimits.maxBytes / mebibyte} MiB.`;
+const noUndoWarning = `Warning: it has no undo, since its rows were not saved. ${tooLarge}`;
 
 const notSaved = (why: string): RollbackCause => ({
   kind: "refused",
@@ -30,6 +32,7 @@ export async function startSaving(transaction: Transaction, write: Write): Promi
   const touches: Touch[] = [];
   let bytes = 0;
   let isCut = false;
+  let caveats: readonly string[] = [];
   return {
     kind: "hooks",
     async send(text, options) {
@@ -48,7 +51,16 @@ export async function startSaving(transaction: Transaction, write: Write): Promi
       isCut ||= result.cutBy !== null;
       return withoutKey(result, key.length, options);
     },
-    finish: async ({ total }) => (isCut ? notSaved(tooLarge) : save({ transaction, write, plan, touches }, total)),
+    async finish({ total }) {
+      const why = isCut ? tooLarge : await save({ transaction, write, plan, touches }, total);
+      if (why === null) return null;
+      if (why !== tooLarge || !write.sql.savesRows?.mayBeTooLarge) return notSaved(why);
+
+      caveats = [noUndoWarning];
+      await transaction.useCatalog();
+      return null;
+    },
+    listCaveats: () => caveats,
   };
 }
 
@@ -73,14 +85,15 @@ interface Saving {
   readonly touches: readonly Touch[];
 }
 
-async function save(saving: Saving, total: number): Promise<RollbackCause | null> {
+/** Returns why they were not saved, or null. */
+async function save(saving: Saving, total: number): Promise<string | null> {
   const { transaction, write, plan } = saving;
   const images = await readOnBoth(saving).catch(explainError);
-  if (typeof images === "string") return notSaved(images);
+  if (typeof images === "string") return images;
   if (!explainAll(images, plan, { total, hasHiddenCode: (write.sql.hiddenCode ?? []).length > 0 }))
-    return notSaved("A key changed, or code or a cascade changed rows that the bot can't find.");
+    return "A key changed, or code or a cascade changed rows that the bot can't find.";
   await transaction.useCatalog();
-  return (await write.saveRows?.(toChangedTables(images))) ? null : notSaved("The bot could not store them.");
+  return (await write.saveRows?.(toChangedTables(images))) ? null : "The bot could not store them.";
 }
 
 /** Returns the images, or why there are none. */

@@ -8,7 +8,7 @@ import { startRestoring } from "./restore.ts";
 import { startSaving } from "./save.ts";
 
 export async function startRowHooks(transaction: Transaction, write: Write): Promise<RowHooks | RollbackCause> {
-  if (write.restores !== undefined) return startRestoring(transaction, write.restores);
+  if (write.restores !== undefined) return startRestoring(transaction, write.restores, write.sql);
   if (write.sql.savesRows !== undefined) return startSaving(transaction, write);
   return { kind: "hooks", send: (text, options) => transaction.queryAsLogin(text, options), finish: async () => null };
 }

@@ -28,7 +28,7 @@ export async function findViolations(transaction: Transaction, question: Questio
   if (condition === null) return [];
 
   const text = `SELECT saved.v->>${constraint.columns.length} FROM ${savedSource(1)} WHERE ${condition.text}`;
-  const rows = await selectFor(transaction, text, listTested(question), condition.others);
+  const rows = await selectFor(transaction, text, listTested(question), { others: condition.others });
   return rows.map(([index]) => Number(index));
 }
 

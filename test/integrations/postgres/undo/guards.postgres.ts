@@ -123,6 +123,14 @@ test("behind PgBouncer it restores shifted unique values, a tenant's rows, and a
   assert.equal(await dumpRows(shop, "ranks", "tenants", "people"), before);
 });
 
+test("a pool of one connection is found before the vote", async (t) => {
+  for (const poolSize of [1, 2]) {
+    const undo = await openStage(await throughPgbouncer(t, shop, { poolSize })).database.undo();
+    const answers = await Promise.all([1, 2, 3, 4, 5].map(() => undo.hasSecondSession()));
+    assert.deepEqual([...new Set(answers)], [poolSize > 1]);
+  }
+});
+
 test("it saves and restores as many rows as its limit", async () => {
   await sql(shop.appUrl, "INSERT INTO orders SELECT generate_series(1001, 6000); CREATE INDEX ON items (of)");
   await sql(shop.appUrl, "INSERT INTO items SELECT id, id FROM orders WHERE id > 1000");

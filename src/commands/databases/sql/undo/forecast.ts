@@ -5,53 +5,81 @@ import type { Database } from "../../../../core/ports/databases.ts";
 import type { Draft } from "../../../../core/records/plan.ts";
 import { findSql, type SqlInput, sqlVerb } from "../../../../core/records/sql.ts";
 import { isRefusal, type Refusal } from "../../../../core/refusal.ts";
-import { listNotRestored, savedRowLimits } from "../../../../core/sql/saved-rows.ts";
+import { listNotRestored, type NoUndo, type PossibleUndo, savedRowLimits } from "../../../../core/sql/saved-rows.ts";
 import { findSqlWrite } from "../../../../core/sql/write.ts";
 import { formatList } from "../../../../core/text/format-list.ts";
 import { visible } from "../../../../core/text/visible.ts";
-import { formatDuration } from "../../../../core/time/duration.ts";
 import type { CommandContext } from "../../../../core/verbs/context.ts";
 import type { ObservedSql } from "../observe.ts";
 import { formatTriggerColumns, formatUnvalidated } from "./limits.ts";
+import { type UndoPorts, wordPromise } from "./promise.ts";
 
 interface Asked extends Pick<ObservedSql, "statements" | "inspection"> {
+  readonly ports: UndoPorts;
   readonly database: Database;
   readonly noUndo: boolean;
 }
 
 export async function withUndoForecast(draft: Draft, asked: Asked, context: CommandContext): Promise<Draft | Refusal> {
-  const { entry } = asked.database;
+  const { ports, database, noUndo } = asked;
+  const { entry } = database;
   const found = findSqlWrite(draft.changes);
-  if (found === null || entry.undo === undefined || asked.inspection === null) return draft;
-  const { database, ...sql } = found;
+  if (found === null || asked.inspection === null) return draft;
+  const { database: name, ...sql } = found;
   const without = (why: string): Draft => ({
     ...draft,
     undo: { kind: "none", because: `not possible. ${visible(why)}` },
   });
-  const why = asked.noUndo ? "The requester chose --no-undo." : findPlainObstacle(sql, context);
+  if (entry.undo === undefined) return without(`It is turned off for database ${name}.`);
+  const why = noUndo ? "The requester chose --no-undo." : findPlainObstacle(sql, context);
   if (why !== null) return without(why);
-  const forecast = await (await asked.database.undo()).forecast(sql, asked.statements);
+  const forecast = await forecastSaving(asked, sql, context);
   if (isRefusal(forecast)) return forecast;
   if (forecast.kind === "none") return without(forecast.why);
-  // What an older release has promised is part of the approved plan.
-  if (forecast.onlyStamps !== undefined && context.approved === undefined)
-    return without(`A trigger overwrites all that it sets, and would do so again: ${formatList(forecast.onlyStamps)}.`);
 
   const { requestId = "" } = context;
-  const savesRows = { keepMs: entry.undo.keepForMs, notRestored: listNotRestored(forecast.tables) };
+  const { tables, standIns, unvalidated } = forecast;
+  const savesRows = {
+    keepMs: entry.undo.keepForMs,
+    notRestored: listNotRestored(tables),
+    ...(forecast.mayBeTooLarge && { mayBeTooLarge: true as const }),
+  };
   const sentences = [
-    `possible for ${formatDuration(savesRows.keepMs)} after the write, as a new request.`,
-    "The bot saves the rows encrypted, and rolls back if it can't.",
-    ...formatUnvalidated(forecast.unvalidated),
-    ...formatTriggerColumns(forecast.tables),
+    ...(await wordPromise(ports, { database, sql: { ...sql, savesRows }, standIns }, context)),
+    ...formatUnvalidated(unvalidated),
+    ...formatTriggerColumns(tables),
   ];
   // Only an offer, because the approval of the write does not cover it.
-  const offers = [{ invocation: { verb: sqlVerb, args: { database, undo: requestId } } }];
+  const offers = [{ invocation: { verb: sqlVerb, args: { database: name, undo: requestId } } }];
   return {
     ...draft,
     changes: [sqlChange(entry, { ...sql, savesRows }, requestId)],
     undo: { kind: "none", because: sentences.join(" "), offers },
   };
+}
+
+async function forecastSaving(
+  { database, statements }: Asked,
+  sql: SqlInput,
+  { approved }: CommandContext,
+): Promise<(PossibleUndo & { readonly mayBeTooLarge: boolean }) | NoUndo | Refusal> {
+  const none = (why: string): NoUndo => ({ kind: "none", why });
+  const undo = await database.undo();
+  const forecast = await undo.forecast(sql, statements);
+  if (isRefusal(forecast)) return approved === undefined ? none(forecast.message) : forecast;
+  if (forecast.kind === "none") return forecast;
+
+  // What was promised is part of the approved plan, and sizes and free connections change by themselves.
+  if (approved !== undefined)
+    return { ...forecast, mayBeTooLarge: findSql(approved)?.savesRows?.mayBeTooLarge === true };
+
+  const { onlyStamps, standIns } = forecast;
+  if (onlyStamps !== undefined)
+    return none(`A trigger overwrites all that it sets, and would do so again: ${formatList(onlyStamps)}.`);
+  if (standIns.length === 0) return none("It sets only generated columns.");
+  if (!(await undo.hasSecondSession()))
+    return none("Saving its rows takes a second connection of the writing login, and the bot got none.");
+  return { ...forecast, mayBeTooLarge: await undo.mayBeTooLarge(standIns, sql) };
 }
 
 function findPlainObstacle(sql: SqlInput, { approved }: CommandContext): string | null {

@@ -38,15 +38,8 @@ export async function observeUndo(
   context: CommandContext,
 ): Promise<ObservedUndo | Refusal> {
   const undo = await database.undo();
-  const observe = async (tables: readonly ChangedTable[]) => {
-    const { text, values } = undo.statement(tables);
-    const source = { text: formatSets(saved.sql) + text, values };
-    const wanted = { database, source, rows: countRows(tables), maxRows: undefined, timeoutMs };
-    const ask = (view: boolean | undefined) => observeSql(ports, { ...wanted, loginView: view, isUndo: true }, context);
-    const found = await ask(saved.sql.loginView ?? loginView);
-    // The write may be older than its table's policy, or than the flag. An undo changes exactly its rows in any view.
-    return isRefusal(found) && found.cause === "row-security" ? ask(true) : found;
-  };
+  const observe = (tables: readonly ChangedTable[]) =>
+    observeUndoStatement(ports, { database, saved, tables, rows: countRows(tables), timeoutMs, loginView }, context);
 
   // For SQL that the policy denies, the database is asked nothing.
   const asSaved = await observe(saved.tables);
@@ -66,6 +59,28 @@ export async function observeUndo(
 
   const blockers = (await mayRead(ports.policy, facts, context)) ? await undo.findBlockers(tables, saved.sql) : null;
   return checkBlockers(blockers ?? [], database, saved) ?? { facts, tables, isUnchecked: blockers === null };
+}
+
+interface Statement extends Omit<Asked, "saved"> {
+  readonly saved: { readonly request: string; readonly sql: SqlInput };
+  readonly tables: readonly ChangedTable[];
+  readonly rows: number;
+}
+
+export async function observeUndoStatement(
+  ports: Parameters<typeof observeSql>[0],
+  { database, saved, tables, rows, timeoutMs, loginView }: Statement,
+  context: CommandContext,
+): Promise<ObservedSql | Refusal> {
+  const { text, values } = (await database.undo()).statement(tables);
+  const source = { text: formatSets(saved.sql) + text, values };
+  const wanted = { database, source, rows, maxRows: undefined, timeoutMs };
+  const ask = (view: boolean | undefined) =>
+    observeSql(ports, { ...wanted, loginView: view, undoes: saved.request }, context);
+
+  const found = await ask(saved.sql.loginView ?? loginView);
+  // The write may be older than its table's policy, or than the flag. An undo changes exactly its rows in any view.
+  return isRefusal(found) && found.cause === "row-security" ? ask(true) : found;
 }
 
 /** The check tells how many rows have changed, so it is not for a person whom the rules deny free reads. */
