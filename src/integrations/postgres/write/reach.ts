@@ -18,8 +18,9 @@ export interface Write extends WriteJob {
 export async function findNewReach(transaction: Transaction, write: Write): Promise<RollbackCause | null> {
   const { connector, requestId, signal, statements, sql } = write;
   const { schemas } = transaction;
+  const isUndo = sql.savedRows === undefined ? undefined : true;
   const read = (from: Transaction) =>
-    readFacts(from.session, { login: "write", text: sql.text, format: sql.format, statements }, schemas);
+    readFacts(from.session, { login: "write", text: sql.text, format: sql.format, statements, isUndo }, schemas);
   if (transaction.isReadCommitted) return compare(sql, await read(transaction));
   // A stricter isolation shows the catalog as it was at the start, while the server fires the triggers of now.
   const options = { login: "write", withinMs: ownStatementMs, requestId, signal } as const;

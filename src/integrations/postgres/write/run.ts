@@ -108,7 +108,7 @@ async function prepare(
     limits: write.connector.entry.limits.read,
     entry: write.connector.entry,
   });
-  if (ran.kind !== "ran") return ran;
+  if (ran.kind !== "ran") return hooks.explain?.(ran) ?? ran;
 
   await transaction.useCatalog();
   if (!transaction.isCounting) return { kind: "not-counted" };
