@@ -121,7 +121,7 @@ function valueWords(schema: Schema): string {
   const example = schema.examples?.[0];
   if (example !== undefined) return `such as \`${String(example)}\``;
   if (schema.else?.enum?.includes("auto") === true) return "`auto`, or a map";
-  if (Array.isArray(schema.type) && schema.type.includes("number"))
+  if (Array.isArray(schema.type) && (schema.type.includes("number") || schema.type.join() === "boolean,object"))
     return schema.type.map((type) => typeWords[type] ?? type).join(", or ");
   if (schema.if !== undefined) return "`optional`, `required`, or a map of `pattern` and `example`";
   const bounds = schema.minimum === undefined ? "" : ` from ${schema.minimum} to ${schema.maximum ?? "any"}`;
