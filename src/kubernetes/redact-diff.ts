@@ -3,7 +3,8 @@
 import { randomBytes } from "node:crypto";
 import type { Json, JsonObject } from "../core/json/json.ts";
 import { maskSides, maskStored } from "../core/secrets/mask-by-origin.ts";
-import { tagMask, tagSecret } from "./redact.ts";
+import { diffTags } from "../core/secrets/secret-tag.ts";
+import { tagSecret } from "./redact.ts";
 
 /** Each process has one key, so that no code can show a diff without it. It is random until the bot sets its own. */
 let processKey: Uint8Array | null = null;
@@ -16,7 +17,7 @@ export function setDiffTagKey(key: Uint8Array): void {
   processKey = key;
 }
 
-export const diffMask = (name: string) => tagMask(tagKey(), `diff of ${name}`);
+export const diffMask = (name: string) => diffTags(tagKey(), name);
 
 /** Redacts the named thing as it is, and as a requester wants it. A secret that changes gets a different tag. */
 export function redactSides<B extends Json, A extends Json>(name: string, stored: B, wanted: A) {

@@ -1,21 +1,14 @@
 // Replaces the secret values in Kubernetes objects with tags, which still show whether a value changed.
 
-import { createHmac } from "node:crypto";
 import type { V1Secret } from "@kubernetes/client-node";
 import type { Json, JsonObject } from "../core/json/json.ts";
 import { at, type Field, isJsonObject, type Kube, listAt, mapAt, textAt } from "../core/kube/fields.ts";
 import { maskStored } from "../core/secrets/mask-by-origin.ts";
 import type { Mask } from "../core/secrets/secret-names.ts";
+import { secretTag } from "../core/secrets/secret-tag.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 
-/**
- * Returns a tag such as `*** (4f1c09ab27de)`. The same value, field and key give the same tag, which reveals nothing
- * else.
- */
-export function secretTag(key: Uint8Array, field: string, value: Uint8Array): string {
-  const mac = createHmac("sha256", key).update(field, "utf8").update("\0").update(value).digest("hex");
-  return `*** (${mac.slice(0, 12)})`;
-}
+export { secretTag };
 
 /** Whether the text is already a tag. */
 export function isTag(text: string): boolean {
