@@ -120,7 +120,6 @@ function planOf(index: number): Plan {
     verifyWithinMs: 60_000,
     followUp: null,
     digest: digestOf({ plan: index }),
-    sensitive: false,
   };
 }
 

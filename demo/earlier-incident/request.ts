@@ -71,7 +71,7 @@ function open({ clock, identities }: Past, incident: Incident, { change, questio
   const { invocation, draft, reason } = change;
   const digestKey = randomBytes(32).toString("base64url");
   const { restores: _, ...drafted } = draft;
-  const planned = { ...drafted, verb: invocation.verb, schema: 1, changes: [change.change], sensitive: false };
+  const planned = { ...drafted, verb: invocation.verb, schema: 1, changes: [change.change] };
   const inChannel = { channelId: incident.room.channelId ?? "", ts: null };
   return mustAccept(
     openRequest({

@@ -1,4 +1,5 @@
 // Starts the bot, step by step. Each step adds its cleanup to `closing`, so the bot stops in the reverse order.
+
 import { isConfigErrors } from "../config/load.ts";
 import type { Jobs } from "../core/ports/jobs.ts";
 import { resetAfterRestore } from "../dispatch/restore/reset.ts";
@@ -8,6 +9,7 @@ import type { Bot, BotOptions } from "./bot.ts";
 import { makeClosing } from "./closing.ts";
 import { queueDatabase } from "./database.ts";
 import type { Dispatch } from "./dispatch.ts";
+import { keepErasingPlans } from "./erase-plans.ts";
 import { openIdentity } from "./identity.ts";
 import { queueSource } from "./jobs.ts";
 import { followSettings, type LiveSettings } from "./live-settings.ts";
@@ -91,6 +93,7 @@ async function startServices(base: AppContext, components: StartupComponents): P
   base.closing.add(() => dispatch.stop());
 
   const pruning = await startPruning(base, components, settings);
+  if (!isReadOnly(base)) keepErasingPlans(base, record.store);
   if (!isReadOnly(base)) await settings.configureFeatures();
   const { pace, joins } = options;
   // The workers start after the port has opened, but stop after it: they send the answers to the last commands.

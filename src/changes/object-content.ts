@@ -4,6 +4,7 @@ import { createHmac } from "node:crypto";
 import { isJsonObject, type Json, type JsonObject, mapAt } from "../core/json/json.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
+import { sendsSecretData } from "../core/records/secret-input.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { boundContent } from "./bound-fields.ts";
 import type { DigestContext, Identities } from "./change-view.ts";
@@ -62,14 +63,9 @@ export function identityFields(object: ObjectRef, identities: Identities): JsonO
   };
 }
 
-export function holdsSecrets(change: PreviewedChange): boolean {
-  if (change.object.kind.kind !== "Secret" || change.object.kind.group !== "") return false;
-  return isJsonObject(change.call.body) && ("data" in change.call.body || "stringData" in change.call.body);
-}
-
 function bodyWithHashedSecrets(change: PreviewedChange, key: string): Json {
   const { body } = change.call;
-  if (!holdsSecrets(change) || !isJsonObject(body)) return body;
+  if (!sendsSecretData(change) || !isJsonObject(body)) return body;
   const hashValues = (values: Json | undefined): JsonObject =>
     isJsonObject(values) ? hmacJsonValues(values, key) : {};
   return { ...body, data: hashValues(body.data), stringData: hashValues(body.stringData) };

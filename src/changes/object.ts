@@ -1,13 +1,15 @@
 // Describes a change of one Kubernetes object for the policy and the digest.
+
 import { fullName } from "../core/kube/kube.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
+import { sendsSecretData } from "../core/records/secret-input.ts";
 import { type FieldDifference, fieldDifferences } from "../kubernetes/diff.ts";
 import { changeSides } from "../kubernetes/omitted-zeros.ts";
 import type { ChangeView } from "./change-view.ts";
 import { changedLines } from "./changed-lines.ts";
 import { briefValue, operationLine, valueText } from "./format.ts";
 import { displayedObject, displayedPath } from "./hidden-change.ts";
-import { holdsSecrets, objectContent } from "./object-content.ts";
+import { objectContent } from "./object-content.ts";
 import { placesOfChange } from "./object-places.ts";
 
 export function objectView(change: PreviewedChange): ChangeView {
@@ -28,7 +30,7 @@ export function objectView(change: PreviewedChange): ChangeView {
     places: ({ environmentOf, namespace = object.namespace }) =>
       placesOfChange({ ...change, object: { ...object, namespace } }, environmentOf(object.cluster)),
     content: (context) => objectContent(change, context),
-    holdsSecrets: holdsSecrets(change),
+    holdsSecrets: sendsSecretData(change),
     risks: () => [],
   };
 }

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Plan } from "../core/records/plan.ts";
+import { hasSecretInput } from "../core/records/secret-input.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
@@ -22,8 +23,7 @@ export function commandToRequest(
   const { input, person, parsed, invoked, commandContext } = resolved;
   if (input.isFromPerson !== true || person.agent !== undefined || input.document !== null) return null;
   // Without a manifest, the command of a release only names a request.
-  if (plan.sensitive && plan.applied === undefined) return null;
-  if (plan.changes.some((change) => change.kind === "effect" && change.unshown !== undefined)) return null;
+  if (hasSecretInput(plan) && plan.applied === undefined) return null;
   return offeredCommand(deps, invoked, { reason: parsed.reason, commandContext, dryRun: false });
 }
 

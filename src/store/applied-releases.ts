@@ -17,7 +17,7 @@ function inChunks<T>(items: readonly T[]): readonly (readonly T[])[] {
 const toMember = ({ body }: { readonly body: string }): Member => JSON.parse(body) as Member;
 
 /** The ciphertext's associated data, so that it can't be decrypted as another request's. */
-const savedContext = (request: string): string => `writes of ${request}`;
+export const savedContext = (request: string): string => `writes of ${request}`;
 
 function listRequests(database: Database, { clusterUid, name }: ReleaseId) {
   return database

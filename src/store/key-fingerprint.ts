@@ -1,4 +1,5 @@
 // Stores the fingerprint of the key that encrypts requests, so that a different key is noticed at start-up.
+
 import { createHash } from "node:crypto";
 import {
   acceptedKeys,
@@ -10,26 +11,31 @@ import {
 } from "../core/files/lost-keys.ts";
 import type { RandomBytes } from "../core/ids.ts";
 import type { Log } from "../core/ports/log.ts";
-import { decrypt, decryptHex } from "./encryption.ts";
+import { encryptAgain } from "./encrypt-again.ts";
+import { decrypt, decryptHex, type StoreKeys } from "./encryption.ts";
 import { tokenContext } from "./grant-tokens.ts";
-import { requestsKey } from "./keys.ts";
-import type { Statement, StatementResult } from "./worker-messages.ts";
+import { formerRequestsKeys, requestsKey, tagKeyReader } from "./keys.ts";
+import type { Send, Session } from "./session.ts";
+import type { StatementResult } from "./worker-messages.ts";
 
 export interface KeyContext extends KeyLocation {
   readonly random: RandomBytes;
   readonly log: Log;
 }
 
-export type Send = (statements: readonly Statement[]) => Promise<readonly StatementResult[]>;
-
 const pageSize = 100;
+
+export async function loadStoreKeys(session: Session, context: KeyContext): Promise<StoreKeys> {
+  const key = await loadStoreKey(session, context);
+  return { key, random: context.random, tagKey: tagKeyReader(context.directory, key) };
+}
 
 /**
  * Returns the key. A store without a fingerprint creates a key or adopts the existing file. The fingerprint is saved
  * only once the key decrypts all waiting values, so that the right key can still be restored. Throws if the key differs
- * or is lost, unless a person accepted a new one.
+ * or is lost, unless a person accepted a new one. What a former key still decrypts is then encrypted again.
  */
-export async function loadStoreKey(send: Send, context: KeyContext): Promise<Uint8Array> {
+async function loadStoreKey({ send, transact }: Session, context: KeyContext): Promise<Uint8Array> {
   const { directory, random, log } = context;
   const stored = await readFingerprint(send);
   if (stored !== null) mustHaveKeys(context, ["requests.key"]);
@@ -46,7 +52,13 @@ export async function loadStoreKey(send: Send, context: KeyContext): Promise<Uin
   // If replicas initialize a database together, the first one's key wins.
   const onConflict = isAccepted ? "DO UPDATE SET value = excluded.value" : "DO NOTHING";
   const sql = `INSERT INTO settings (name, value) VALUES ('requests-key', ?) ON CONFLICT (name) ${onConflict}`;
-  await send([{ sql, params: [fingerprint] }]);
+  const save = () => send([{ sql, params: [fingerprint] }]);
+  if (isAccepted)
+    await transact(async () => {
+      await encryptAgain(send, formerRequestsKeys(directory), { key, random });
+      await save();
+    });
+  else await save();
   if ((await readFingerprint(send)) === fingerprint) return key;
   const hasTwoKeys = (await tryDecrypting(send, key)).has(true);
   throw new Error(

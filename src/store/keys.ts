@@ -1,4 +1,4 @@
-// Loads or creates the key that encrypts sensitive requests. It is kept next to the database, never in it.
+// Loads or creates the key that encrypts plans. It is kept next to the database, never in it.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { readOrCreateFile } from "../core/files/read-or-create.ts";
@@ -26,10 +26,19 @@ export function readKey(directory: string, name: string): Uint8Array | null {
   return existsSync(file) ? parse(readFileSync(file, "utf8")) : null;
 }
 
-/** The keys that `accept keys requests.key --replace` has set aside. Recordings outlast a rotation, so they are read with these too. */
+/** The keys that `accept keys requests.key --replace` has set aside. Recordings are not encrypted again, so they are read with these too. */
 export function formerRequestsKeys(directory: string): readonly Uint8Array[] {
   const names = readdirSync(join(directory, "keys")).filter((name) => name.startsWith("requests.key.until-"));
   return names.flatMap((name) => readKey(directory, name) ?? []);
+}
+
+/** Returns a reader of the key whose tags cards show. The bot makes that key only after it has opened the store. */
+export function tagKeyReader(directory: string, fallback: Uint8Array): () => Uint8Array {
+  let key: Uint8Array | null = null;
+  return () => {
+    key ??= readKey(directory, "secret-tags.key");
+    return key ?? fallback;
+  };
 }
 
 function keyFile(directory: string, name: string): string {

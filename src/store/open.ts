@@ -6,12 +6,14 @@ import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
 import { createDatabase } from "./dialect.ts";
 import { readFreeBytes } from "./faults.ts";
-import { loadStoreKey, type Send } from "./key-fingerprint.ts";
+import { loadStoreKeys } from "./key-fingerprint.ts";
 import { formerRequestsKeys } from "./keys.ts";
-import { migrate, readApplied, requireKnownMigrations } from "./migrate.ts";
+import { type LoadKeys, migrate, readApplied, requireKnownMigrations } from "./migrate.ts";
 import { migrations } from "./migrations/index.ts";
 import { hasRoomForRecordings, minFreeBytes, upgradeBytes } from "./room.ts";
+import { sqliteSession, vacuumFile } from "./sqlite-session.ts";
 import { type Backend, createStore, type StoreOptions } from "./store-on.ts";
+import { vacuumIfDue } from "./vacuum.ts";
 import { WorkerClient } from "./worker-client.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
 import { Writer } from "./writer.ts";
@@ -59,11 +61,14 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
   });
   options.onHangSwitch?.((on) => worker.standStill(on));
   try {
-    if (whyReadOnly === undefined)
-      await migrate(worker, migrations, { now: clock.now(), requireFreeSpace: () => requireFreeSpace(directory) });
-    else requireKnownMigrations(await readApplied(worker), migrations);
-    const send: Send = (statements) => worker.send({ to: "writer", begin: false, end: "none", statements });
-    const sealer = { key: await loadStoreKey(send, { ...options, isShared: false }), random: options.random };
+    const loadKeys: LoadKeys = (session) => loadStoreKeys(session, { ...options, isShared: false });
+    if (whyReadOnly === undefined) {
+      const now = clock.now();
+      await migrate(worker, migrations, { now, loadKeys, requireFreeSpace: () => requireFreeSpace(directory) });
+    } else requireKnownMigrations(await readApplied(worker), migrations);
+    const session = sqliteSession(worker);
+    const sealer = await loadKeys(session);
+    if (whyReadOnly === undefined) await vacuumIfDue(session.send, () => vacuumFile(session.send, directory), log);
     const database = createDatabase((statement) => runRead(worker, statement));
     const writer = new Writer(worker);
     const overwrite = (): Promise<void> => writer.overwrite();

@@ -1,37 +1,24 @@
-// Writes and reads the JSON of an outbox row.
-// During an upgrade an older replica may send the row. It would drop a message with details or steps, and leave out a
-// menu's entries. So `message` has only what every release draws, and the real parts are stored beside it.
-import type { Part, Piece } from "../core/messages/message.ts";
-import { allButtons, unfoldPieces } from "../core/messages/pieces.ts";
+// Writes and reads the JSON of an outbox row. Its message may have a diff, a log or SQL, so it is stored encrypted.
+import { message } from "../core/messages/message.ts";
 import type { OutboxMessage } from "../core/records/outbox.ts";
+import { redact } from "../core/secrets/secrets.ts";
+import { decryptParts, encryptParts } from "./encrypted-parts.ts";
+import type { Encryptor } from "./encryption.ts";
+import type { OutboxTableRow } from "./tables.ts";
 
-export function outboxBody(row: OutboxMessage): string {
-  const { parts } = row.message;
-  if (!parts.some(isNewerPart)) return JSON.stringify(row);
-  const older = parts.flatMap((part): readonly Part[] =>
-    part.kind === "list" ? [{ ...part, rows: part.rows.map(olderPieces) }] : olderPieces([part]),
-  );
-  return JSON.stringify({ ...row, message: { ...row.message, parts: older }, parts });
+export const messageContext = (key: string): string => `message ${key}`;
+
+export function outboxBody(row: OutboxMessage, encryptor: Encryptor): string {
+  const clear = { ...row, message: { summary: redact(row.message.summary) } };
+  return encryptParts(messageContext(row.key), { clear, parts: { message: row.message } }, encryptor);
 }
 
-export function readOutboxBody(body: string): OutboxMessage {
-  const { parts, ...row } = JSON.parse(body) as OutboxMessage & { readonly parts?: readonly Part[] };
-  return parts === undefined ? row : { ...row, message: { ...row.message, parts } };
-}
+/** Without the key, people still get the line that notifies them. */
+export function readOutboxBody(row: Pick<OutboxTableRow, "key" | "body">, key: Uint8Array): OutboxMessage {
+  const { record, isWhole } = decryptParts<OutboxMessage>(messageContext(row.key), row.body, key);
+  if (isWhole) return record;
 
-function isNewerPart(part: Part): boolean {
-  if (part.kind === "list") return part.rows.some((row) => row.some(isNewerPart));
-  return part.kind === "details" || part.kind === "steps" || (part.kind === "buttons" && part.more !== undefined);
-}
-
-function olderPieces(pieces: readonly Piece[]): readonly Piece[] {
-  return unfoldPieces(pieces).flatMap((leaf): readonly Piece[] => {
-    if (leaf.kind === "buttons") return [{ kind: "buttons", buttons: allButtons(leaf) }];
-    if (leaf.kind !== "steps") return [leaf];
-    const fields = leaf.steps.map(({ label, status, detail = [] }) => ({ label, value: [`${status}. `, ...detail] }));
-    return [
-      { kind: "text", text: [leaf.title] },
-      { kind: "fields", fields },
-    ];
-  });
+  const { summary } = record.message;
+  const text = [summary, "\nThe rest of this message can't be decrypted, since the encryption key was lost."];
+  return { ...record, message: message(summary, [{ kind: "text", text }]) };
 }

@@ -93,4 +93,5 @@ export interface OutboxOptions {
   readonly exclusive: boolean;
   readonly now: () => number;
   readonly byKey: ReadByKey;
+  readonly key: Uint8Array;
 }

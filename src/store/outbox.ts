@@ -5,11 +5,17 @@ import type { OutboxReads } from "../core/ports/store.ts";
 import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
 import type { Transaction, Writes } from "./backend.ts";
 import { type Database, padToPowerOfTwo } from "./dialect.ts";
+import type { Encryptor } from "./encryption.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 import { outboxBody, readOutboxBody } from "./outbox-body.ts";
 import { outboxClaims } from "./outbox-claims.ts";
 import { type OutboxOptions, outboxMarks } from "./outbox-marks.ts";
 import type { OutboxTableRow } from "./tables.ts";
+
+interface PutContext {
+  readonly now: number;
+  readonly sealer: Encryptor;
+}
 
 /** Messages per statement. */
 const rowsPerStatement = 16;
@@ -19,13 +25,17 @@ const rowsPerStatement = 16;
  * A sender that holds the older row marks only that one, so the newer is still sent. The position and claim stay: if
  * another process sent the newer meanwhile, the older could reach Slack last and stay. `doubt_until` stays too.
  */
-export function putMessages(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
+export function putMessages(transaction: Transaction, messages: readonly OutboxMessage[], context: PutContext): void {
   const rows = newestVersions(messages);
   for (let first = 0; first < rows.length; first += rowsPerStatement)
-    insertMessages(transaction, rows.slice(first, first + rowsPerStatement), now);
+    insertMessages(transaction, rows.slice(first, first + rowsPerStatement), context);
 }
 
-function insertMessages(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
+function insertMessages(
+  transaction: Transaction,
+  messages: readonly OutboxMessage[],
+  { now, sealer }: PutContext,
+): void {
   const { length } = messages;
   const row = `SELECT value + CAST(? AS BIGINT), value + CAST(? AS BIGINT), CAST(? AS TEXT), CAST(? AS INTEGER),
       CAST(? AS BIGINT), CAST(? AS BIGINT), 0, NULL, CAST(? AS TEXT), CAST(? AS TEXT), NULL, 0
@@ -38,7 +48,7 @@ function insertMessages(transaction: Transaction, messages: readonly OutboxMessa
         created_at = CASE WHEN outbox.created_at < excluded.created_at THEN outbox.created_at ELSE excluded.created_at END`,
     params: messages.flatMap((message, index) => {
       const { key, living, to } = message;
-      return [index + 1, index + 1, key, living ? 1 : 0, now, now, to.channelId, outboxBody(message)];
+      return [index + 1, index + 1, key, living ? 1 : 0, now, now, to.channelId, outboxBody(message, sealer)];
     }),
     mustChange: length,
     writes: "outbox",
@@ -77,11 +87,11 @@ export function sentReader(database: Database, byKey: ReadByKey): OutboxReads["s
 }
 
 export function createOutboxStore(database: Database, writer: Writes, options: OutboxOptions): OutboxReads {
-  const { now } = options;
+  const { now, key } = options;
   return {
     async due(now, perChannel, skippedChannels = []) {
       const { rows } = await firstOfEachChannel(now, perChannel, skippedChannels).execute(database);
-      return rows.map(toOutboxRow);
+      return rows.map((row) => toOutboxRow(row, key));
     },
     async after(id, limit) {
       // The limit is inside the join, so that no body beyond it is read.
@@ -90,7 +100,7 @@ export function createOutboxStore(database: Database, writer: Writes, options: O
         LEFT JOIN (SELECT * FROM outbox WHERE id > ${id} AND dropped IS NULL ORDER BY id LIMIT ${limit}) waiting ON 1 = 1
         WHERE counters.name = 'outbox' ORDER BY waiting.id`.execute(database);
       return {
-        rows: rows.flatMap((row) => (row.id === null ? [] : [toOutboxRow(row)])),
+        rows: rows.flatMap((row) => (row.id === null ? [] : [toOutboxRow(row, key)])),
         lastId: rows[0]?.last_id ?? 0,
       };
     },
@@ -153,8 +163,8 @@ function firstOfEachChannel(
     ORDER BY outbox.position`;
 }
 
-function toOutboxRow(row: OutboxTableRow): OutboxRow {
-  const message = readOutboxBody(row.body);
+function toOutboxRow(row: OutboxTableRow, key: Uint8Array): OutboxRow {
+  const message = readOutboxBody(row, key);
   return {
     ...message,
 

@@ -39,4 +39,4 @@ export function outputOperations(transaction: Transaction, encryptor: Encryptor)
 }
 
 /** The ciphertext's associated data, so that it can't be decrypted as another request's output. */
-const outputContext = (request: string): string => `output of ${request}`;
+export const outputContext = (request: string): string => `output of ${request}`;

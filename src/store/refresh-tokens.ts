@@ -10,13 +10,13 @@ export function refreshTokenOperations(transaction: Transaction, encryptor: Encr
     async get(link) {
       const found = transaction.database.selectFrom("refresh_tokens").selectAll().where("link", "=", link.id);
       const row = await found.executeTakeFirst();
-      const token = row === undefined ? null : decryptHex(associatedData(link), row.sealed, encryptor.key);
+      const token = row === undefined ? null : decryptHex(refreshTokenContext(link), row.sealed, encryptor.key);
       return row === undefined || token === null ? null : { token, claimedUntil: row.claimed_until };
     },
     async put(link, { token, claimedUntil }) {
       const row = {
         link: link.id,
-        sealed: encryptHex(associatedData(link), token, encryptor),
+        sealed: encryptHex(refreshTokenContext(link), token, encryptor),
         claimed_until: claimedUntil,
       };
       eraseRefreshToken(transaction, link.id);
@@ -30,6 +30,6 @@ export function eraseRefreshToken(transaction: Transaction, link: string): void 
 }
 
 /** The ciphertext's associated data: it opens for no other person, issuer or sign-in. */
-function associatedData({ id, account, link }: AccountLink): string {
+export function refreshTokenContext({ id, account, link }: AccountLink): string {
   return JSON.stringify(["refresh token", id, account.teamId, account.userId, link.issuer, link.subject, link.seenAt]);
 }

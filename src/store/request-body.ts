@@ -1,61 +1,107 @@
-// Writes and parses the JSON of a request's row. Every step reads the same text several times, so it is parsed once.
+// Writes and reads the `body` and `secret` of a request's row. A plan is redacted, encrypted and parsed once, not at every step.
 import { lruCache } from "../core/lru-cache.ts";
+import type { Plan } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
-import { fromStoredPlan, type StoredPlan, toStoredPlan } from "./stored-plan.ts";
+import type { StoreKeys } from "./encryption.ts";
+import { type Learned, takeLearned, withLearned } from "./learned.ts";
+import {
+  type Decrypted,
+  decryptPlan,
+  endingWith,
+  needsInput,
+  type PlanColumns,
+  type StoredParts,
+  toPlanColumns,
+} from "./plan-columns.ts";
+import { fromStoredPlan } from "./stored-plan.ts";
 import type { RequestRow } from "./tables.ts";
 
-type StoredRequest = Omit<Request, "plan"> & { readonly plan: StoredPlan };
+type Row = Pick<RequestRow, "id" | "body" | "secret">;
+type Rest = Omit<Request, "invocation" | "plan">;
+
+/** A plan as it was read, with the columns that it was read from. */
+interface ReadPlan extends PlanColumns, Decrypted {
+  readonly id: string;
+  readonly key: Uint8Array;
+  /** Only its redacted form could be read, and that lacks something. */
+  readonly isLost: boolean;
+  readonly hasTags: boolean;
+}
+
+interface Parsed {
+  readonly body: string;
+  readonly request: Request;
+  readonly read: ReadPlan;
+}
 
 const maxCachedRequests = 100;
 /** A usual request has a quarter of this. One with a manifest can have megabytes. */
 const maxCachedChars = 20_000;
 
-interface Parsed {
-  readonly body: string;
-  readonly request: Request;
-  /** How a body with this plan ends. The plan is most of a body, and few steps change it. */
-  readonly ending: string;
+const cache = lruCache<string, Parsed>(maxCachedRequests);
+/** Lets a step that leaves the plan alone write the same columns again. */
+const origins = new WeakMap<Plan, { readonly read: ReadPlan; readonly neededInput: boolean }>();
+
+/** Without `secret`, the stored value stays: a key that was lost may be found again. */
+export function toRequestColumns(whole: Request, keys: StoreKeys): Pick<Row, "body"> & Partial<Pick<Row, "secret">> {
+  const { request, learned } = takeLearned(whole);
+  const { invocation: _, plan: __, isUnreadable, ...rest } = request;
+  const { ending, secret } = findUnchanged(request, learned, keys.key) ?? toPlanColumns(request, learned, keys);
+  // The cache must not keep what the end of a request erases.
+  if (!needsInput(request) && secret !== cache.get(rest.id)?.read.secret) cache.delete(rest.id);
+
+  // The plan goes last, so that a reader can tell by the body's end whether it has parsed that plan before.
+  const body = JSON.stringify(rest).slice(0, -1) + ending;
+  if (isUnreadable !== true) return { body, secret };
+  return needsInput(request) ? { body } : { body, secret: null };
 }
 
-/** Holds nothing decrypted. */
-const cache = lruCache<string, Parsed>(maxCachedRequests);
+function findUnchanged(request: Request, learned: Learned | undefined, key: Uint8Array): PlanColumns | null {
+  const { read, neededInput } = origins.get(request.plan) ?? {};
+  if (read?.id !== request.id || read.key !== key || read.invocation !== request.invocation) return null;
+  if (neededInput === needsInput(request))
+    return JSON.stringify(learned) === JSON.stringify(read.learned) ? read : null;
 
-const endingWith = (plan: StoredPlan): string => `,"plan":${JSON.stringify(plan)}}`;
-
-/** The plan goes last, so that a reader can tell by the body's end whether it has parsed that plan before. */
-export function requestBody({ plan, ...rest }: Request): string {
-  const cached = cache.get(rest.id);
-  const ending = cached?.request.plan === plan ? cached.ending : endingWith(toStoredPlan(plan));
-  return JSON.stringify(rest).slice(0, -1) + ending;
+  const endsWithoutTags = neededInput === true && !read.hasTags;
+  return endsWithoutTags ? { ending: read.ending, secret: null } : null;
 }
 
 /** The result may be shared, and is then frozen. A cached request or plan is used only if the row has its very text. */
-export function parseRequestBody({ id, body }: Pick<RequestRow, "id" | "body">): Request {
+export function toRequest(row: Row, key: Uint8Array): Request {
+  const { id, body, secret } = row;
   const cached = cache.get(id);
-  if (cached?.body === body) return cached.request;
-  if (body.length > maxCachedChars) return toRequest(JSON.parse(body));
+  const usable = cached?.read.key === key && cached.read.secret === secret ? cached : undefined;
+  if (usable?.body === body) return usable.request;
 
-  const parsed = cached !== undefined && body.endsWith(cached.ending) ? withSamePlan(body, cached) : parseWhole(body);
-  cache.set(id, parsed);
-  return parsed.request;
-}
+  const hasSamePlan = usable !== undefined && body.endsWith(usable.read.ending);
+  const { rest, read } = hasSamePlan ? parseRest(body, usable.read) : parseWhole(row, key);
+  const joined = withLearned({ ...rest, invocation: read.invocation, plan: read.plan }, read.learned);
+  const neededInput = needsInput(joined);
+  const request: Request = read.isLost && neededInput ? { ...joined, isUnreadable: true } : joined;
+  origins.set(read.plan, { read, neededInput });
+  if (body.length > maxCachedChars) return request;
 
-const toRequest = (stored: StoredRequest): Request => ({ ...stored, plan: fromStoredPlan(stored.plan) });
-
-function parseWhole(body: string): Parsed {
-  const stored = JSON.parse(body) as StoredRequest;
-  const request = toRequest(stored);
   deepFreeze(request);
-  return { body, request, ending: endingWith(stored.plan) };
+  cache.set(id, { body, request, read });
+  return request;
 }
 
-function withSamePlan(body: string, { ending, request: { plan } }: Parsed): Parsed {
-  const rest = JSON.parse(`${body.slice(0, -ending.length)}}`) as Omit<Request, "plan">;
-  deepFreeze(rest);
-  return { body, request: Object.freeze({ ...rest, plan }), ending };
+function parseRest(body: string, read: ReadPlan): { readonly rest: Rest; readonly read: ReadPlan } {
+  return { rest: JSON.parse(`${body.slice(0, -read.ending.length)}}`) as Rest, read };
+}
+
+function parseWhole({ id, body, secret }: Row, key: Uint8Array): { readonly rest: Rest; readonly read: ReadPlan } {
+  const { invocation, plan, ...rest } = JSON.parse(body) as Rest & StoredParts;
+  const decrypted = secret === null ? null : decryptPlan(id, secret, key);
+  const hasTags = plan.isRedacted === true;
+  const isLost = decrypted === null && (secret !== null || hasTags);
+
+  const parts = decrypted ?? { invocation, plan: fromStoredPlan(plan) };
+  return { rest, read: { ...parts, id, key, secret, ending: endingWith({ invocation, plan }), isLost, hasTags } };
 }
 
 function deepFreeze(value: object): void {
+  if (Object.isFrozen(value)) return;
   for (const child of Object.values(value)) if (typeof child === "object" && child !== null) deepFreeze(child);
   Object.freeze(value);
 }

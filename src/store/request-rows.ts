@@ -65,10 +65,12 @@ export async function insertRequestRow(transaction: Transaction, row: NextReques
 /** `before` is the row as the transaction sees it, so the update can't miss and needs no answer. */
 export function updateRequestRow(transaction: Transaction, before: CachedRequestRow, row: NextRequestRow): void {
   const { id, revision, body, secret = before.secret } = row;
+  // The encrypted plan is most of a row, and few steps change it.
+  const newSecret = secret === before.secret ? [] : [secret];
   transaction.later({
     sql: `UPDATE requests SET state = ?, requester = ?, card_channel = ?, card_ts = ?, asked_channel = ?, asked_ts = ?,
-      revision = ?, body = ?, secret = ? WHERE id = ? AND revision = ?`,
-    params: [...changingColumns(row), secret, id, before.revision],
+      revision = ?, body = ?${newSecret.length > 0 ? ", secret = ?" : ""} WHERE id = ? AND revision = ?`,
+    params: [...changingColumns(row), ...newSecret, id, before.revision],
     mustChange: 1,
     writes: `requests/${id}`,
   });

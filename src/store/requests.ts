@@ -11,10 +11,10 @@ import { findStatementChange } from "../core/records/statement.ts";
 import { reachKey } from "../core/records/workload-history.ts";
 import type { Transaction } from "./backend.ts";
 import { type Database, paddedList, toStatement } from "./dialect.ts";
-import { decryptRequest, type Encryptor, encryptRequest } from "./encryption.ts";
+import type { StoreKeys } from "./encryption.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
-import { parseRequestBody, requestBody } from "./request-body.ts";
+import { toRequest, toRequestColumns } from "./request-body.ts";
 import {
   insertRequestRow,
   type NextRequestRow,
@@ -95,7 +95,7 @@ export async function readRequestIn(transaction: Transaction, id: string, key: U
   return row === null ? null : toRequest({ id, body: row.body, secret: row.secret }, key);
 }
 
-export async function insertRequest(transaction: Transaction, request: Request, sealer: Encryptor): Promise<void> {
+export async function insertRequest(transaction: Transaction, request: Request, sealer: StoreKeys): Promise<void> {
   await insertRequestRow(transaction, toRow(request, sealer));
   indexObjects(transaction, request);
 }
@@ -108,7 +108,7 @@ export async function replaceRequest(
     /** The request as this transaction read it, if it did. */
     readonly before: Request | undefined;
     readonly expectedRevision: number;
-    readonly sealer: Encryptor;
+    readonly sealer: StoreKeys;
   },
 ): Promise<boolean> {
   const { next, before, expectedRevision, sealer } = input;
@@ -144,8 +144,7 @@ function objectNames(request: Request): string[] {
   return [...new Set([names, reachKeys, effectKeys, agentKeys, callerKeys].flat())];
 }
 
-function toRow(request: Request, sealer: Encryptor): NextRequestRow {
-  const { body, secret } = encryptRequest(request, sealer);
+function toRow(request: Request, sealer: StoreKeys): NextRequestRow {
   return {
     id: request.id,
     state: request.state,
@@ -156,13 +155,8 @@ function toRow(request: Request, sealer: Encryptor): NextRequestRow {
     asked_ts: request.askedIn.ts,
     revision: request.revision,
     created_at: request.createdAt,
-    body: requestBody(body),
-    ...(secret === "as-stored" ? {} : { secret: secret?.sealed ?? null }),
+    ...toRequestColumns(request, sealer),
   };
-}
-
-function toRequest(row: Pick<RequestRow, "id" | "body" | "secret">, key: Uint8Array): Request {
-  return decryptRequest(parseRequestBody(row), row.secret, key);
 }
 
 /**

@@ -2,12 +2,14 @@
 
 import type { RunReads, ScheduleReads } from "../core/ports/runbooks.ts";
 import type { Tx } from "../core/ports/store.ts";
-import type { Run, Schedule } from "../core/records/run.ts";
+import type { Run, Schedule, StepResult } from "../core/records/run.ts";
 import type { Transaction } from "./backend.ts";
 import { parseBodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
+import { decryptParts, encryptParts } from "./encrypted-parts.ts";
+import type { Encryptor } from "./encryption.ts";
 
-export function runReads(database: Database): RunReads {
+export function runReads(database: Database, key: Uint8Array): RunReads {
   return {
     async get(id) {
       return (
@@ -22,15 +24,16 @@ export function runReads(database: Database): RunReads {
     },
     async results(run, position) {
       const all = database.selectFrom("run_steps").select("body").where("run", "=", run).orderBy("step");
-      return parseBodies(await (position === undefined ? all : all.where("step", "=", position)).execute());
+      const rows = await (position === undefined ? all : all.where("step", "=", position)).execute();
+      return rows.map(({ body }) => decryptParts<StepResult>(stepContext(run), body, key).record);
     },
   };
 }
 
-export function runOperations(transaction: Transaction): Tx["runs"] {
+export function runOperations(transaction: Transaction, encryptor: Encryptor): Tx["runs"] {
   return {
-    get: (id) => runReads(transaction.database).get(id),
-    list: (filter) => runReads(transaction.database).list(filter),
+    get: (id) => runReads(transaction.database, encryptor.key).get(id),
+    list: (filter) => runReads(transaction.database, encryptor.key).list(filter),
     put: async (run) =>
       transaction.later({
         sql: `INSERT INTO runs (id, request, state, started_at, body) VALUES (?, ?, ?, ?, ?)
@@ -40,9 +43,18 @@ export function runOperations(transaction: Transaction): Tx["runs"] {
     addResult: async (run, result) =>
       transaction.later({
         sql: "INSERT INTO run_steps (run, step, request, body) VALUES (?, ?, ?, ?)",
-        params: [run.id, result.position, run.request, JSON.stringify(result)],
+        params: [run.id, result.position, run.request, stepBody(run.id, result, encryptor)],
       }),
   };
+}
+
+export const stepContext = (run: string): string => `step of ${run}`;
+
+/** An undo may spell old values, and a Job may have printed some. */
+export function stepBody(run: string, result: StepResult, encryptor: Encryptor): string {
+  const { changed, output, ...rest } = result;
+  const clear = { ...rest, ...(changed && { changed: { ...changed, undo: null } }) };
+  return encryptParts(stepContext(run), { clear, parts: { changed, output } }, encryptor);
 }
 
 export function scheduleReads(database: Database): ScheduleReads {

@@ -39,4 +39,4 @@ export function savedRowOperations(transaction: Transaction, encryptor: Encrypto
 }
 
 /** The ciphertext's associated data, so that it can't be decrypted as another request's rows. */
-const rowsContext = (request: string): string => `saved rows of ${request}`;
+export const rowsContext = (request: string): string => `saved rows of ${request}`;

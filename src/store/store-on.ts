@@ -21,7 +21,7 @@ import {
 import { cachedDelegations, endDelegation, insertDelegation } from "./delegations.ts";
 import type { Database } from "./dialect.ts";
 import { digestReads, putDigest, readDigestsIn } from "./digests.ts";
-import type { Encryptor } from "./encryption.ts";
+import type { StoreKeys } from "./encryption.ts";
 import { gatherReads, readEach } from "./gather-reads.ts";
 import { grantTokenOperations, grantTokenReads } from "./grant-tokens.ts";
 import { grantReads, insertGrant, replaceGrant } from "./grants.ts";
@@ -46,6 +46,8 @@ import { forgetSeen, markSeen } from "./seen.ts";
 import { readSettingIn, settingReader, writeSetting } from "./settings.ts";
 import { shellOperations, shellReads } from "./shells.ts";
 import { eraseExpiredSecrets, insertSignIn, removeSignIns, replaceSignIn, signInReads } from "./sign-ins.ts";
+import { timedEditFormat } from "./timed-edit-body.ts";
+import { eraseUnneededPlans } from "./unneeded-plans.ts";
 import { cookieCipher, webSessionOperations, webSessionReads } from "./web-sessions.ts";
 
 interface CommittedWrites {
@@ -78,7 +80,7 @@ export interface Backend {
   readonly writer: Writes;
   /** Reads outside transactions: each sees the last commit. */
   readonly database: Database;
-  readonly sealer: Encryptor;
+  readonly sealer: StoreKeys;
   /** The keys that came before that of `sealer`. */
   readonly formerKeys: () => readonly Uint8Array[];
   /** No other process can have it open. */
@@ -92,7 +94,7 @@ export interface Backend {
 }
 
 /** This process's own state for one transaction. */
-interface TxContext extends Encryptor {
+interface TxContext extends StoreKeys {
   /** The id under which it holds leases and claims. */
   readonly holder: string;
   /** Collects the stored jobs until the commit. */
@@ -119,7 +121,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
         .transact(async (transaction) => {
           wrote = transaction.wrote;
           const value = await work(createTx(transaction, options, { ...sealer, holder, put, messages, toFree }));
-          putMessages(transaction, messages, options.clock.now());
+          putMessages(transaction, messages, { now: options.clock.now(), sealer });
           return value;
         }, reads)
         // This also runs after a failed transaction, because its commit may have been in progress when it was
@@ -135,8 +137,15 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     audit: auditReads(database),
     prunings: pruningReads(database),
     leftovers: leftoverReads(database),
+    eraseUnneededPlans: () => eraseUnneededPlans(backend, options.clock.now()),
     overwrite: () => backend.overwrite(),
-    outbox: createOutboxStore(database, writer, { holder, exclusive, byKey, now: () => options.clock.now() }),
+    outbox: createOutboxStore(database, writer, {
+      holder,
+      exclusive,
+      byKey,
+      key: sealer.key,
+      now: () => options.clock.now(),
+    }),
     jobs: jobReads(database),
     settings: { get: settingReader(database, byKey) },
     grants: grantReads(database),
@@ -150,10 +159,10 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
     checks: { get: (id) => readCheckMemory(database, id) },
     quality: { get: (id) => readQualityHistory(database, id) },
     conversations: { get: (id) => readConversation(database, id) },
-    runs: runReads(database),
+    runs: runReads(database, sealer.key),
     incidents: incidentReads(backend),
     temporaryChanges: rowReads(backend, "timed_changes"),
-    timedEdits: rowReads(backend, "timed_edits"),
+    timedEdits: rowReads(backend, "timed_edits", timedEditFormat(sealer)),
     workloads: rowReads(backend, "workloads"),
     passkeys: rowReads(backend, "passkeys"),
     slackAnswers: rowReads(backend, "slack_answers"),
@@ -251,9 +260,9 @@ function createTx(transaction: Transaction, { clock, seal }: StoreOptions, conte
       get: (id) => readConversation(transaction.database, id),
       put: (conversation) => putConversation(transaction, conversation),
     },
-    runs: runOperations(transaction),
+    runs: runOperations(transaction, context),
     temporaryChanges: rowOperations(transaction, "timed_changes"),
-    timedEdits: rowOperations(transaction, "timed_edits"),
+    timedEdits: rowOperations(transaction, "timed_edits", timedEditFormat(context)),
     workloads: rowOperations(transaction, "workloads"),
     passkeys: rowOperations(transaction, "passkeys"),
     slackAnswers: rowOperations(transaction, "slack_answers"),

@@ -138,9 +138,9 @@ export interface RequestRow {
   asked_ts: string | null;
   revision: number;
   created_at: number;
-  /** The request's JSON, without what `secret` holds. */
+  /** The request's JSON, with its command and its plan redacted. */
   body: string;
-  /** A sensitive plan's secrets, as AES-256-GCM in base64. It is null for other plans, and after the request's end. */
+  /** The whole command and plan, as AES-256-GCM in base64. It is null once nothing needs them. */
   secret: string | null;
   /** The stub of a pruned request, as JSON. Its other columns are empty then. */
   pruned: string | null;

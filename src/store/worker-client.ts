@@ -88,13 +88,13 @@ export class WorkerClient {
   }
 
   /** Throws `StoreUnavailable`, or a plain Error for a bug. */
-  send(workerMessage: WorkerMessage): Promise<readonly StatementResult[]> {
+  send(workerMessage: WorkerMessage, deadlineMs = this.#options.deadlineMs): Promise<readonly StatementResult[]> {
     if (this.#downReason !== null) return Promise.reject(new StoreUnavailable(this.#downReason));
     this.#lastId += 1;
     const id = this.#lastId;
     return new Promise((resolve, reject) => {
       // Wait one more turn of the loop, so that a busy main thread is not mistaken for a hanging disk.
-      const timer = setTimeout(() => setImmediate(() => this.#onDeadline(id)), this.#options.deadlineMs);
+      const timer = setTimeout(() => setImmediate(() => this.#onDeadline(id, deadlineMs)), deadlineMs);
       timer.unref();
       this.#waiting.set(id, { resolve, reject, timer });
       this.#worker.postMessage({ ...workerMessage, id, epoch: this.#epoch });
@@ -131,9 +131,9 @@ export class WorkerClient {
     else waiting.reject(new Error(`the database refused a statement: ${reply.message}`));
   }
 
-  #onDeadline(id: number): void {
+  #onDeadline(id: number, deadlineMs: number): void {
     if (!this.#waiting.has(id)) return;
-    this.#fail(`the disk did not answer within ${this.#options.deadlineMs} ms`);
+    this.#fail(`the disk did not answer within ${deadlineMs} ms`);
   }
 
   #fail(why: string): void {

@@ -42,7 +42,6 @@ export function makePlan(title: string, changes = 1): Plan {
     observations: [],
     notes: [],
     risks: [],
-    sensitive: false,
     changes: Array.from({ length: changes }, () => restartOfCheckout),
     undo: { kind: "none", because: "it is a test" },
     verifyWithinMs: minute,

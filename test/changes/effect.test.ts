@@ -35,7 +35,6 @@ const planOf = (...changes: readonly EffectChange[]): Plan => ({
   verifyWithinMs: 1,
   followUp: null,
   digest: "sha256:00" as Digest,
-  sensitive: false,
 });
 
 const identities = new Map([[systemKey("alertmanager"), "https://alerts.example"]]);

@@ -50,10 +50,9 @@ async function stopped(t: TestContext, records = 1_500) {
     seal: hashRecord,
     minFreeBytes: 0,
   });
-  const secret = { ...sampleRequest().plan, sensitive: true };
   await store.transact(async (tx) => {
     await tx.requests.insert(sampleRequest());
-    await tx.requests.insert(sampleRequest({ id: requestId("2"), plan: secret, says: "” \u0000 \u2028 ü \\ '" }));
+    await tx.requests.insert(sampleRequest({ id: requestId("2"), says: "” \u0000 \u2028 ü \\ '" }));
     await tx.grants.insert(sampleGrant());
     await tx.reviews.insert(sampleReview("a:1"));
     await tx.outbox.put(sampleMessage());

@@ -54,7 +54,7 @@ async function filled(t: TestContext): Promise<Filled> {
     WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 10121)
     INSERT INTO requests (id, state, requester, card_channel, card_ts, asked_channel, asked_ts, revision, created_at, body, secret, pruned)
     SELECT printf('r-%07d', n), state, requester, card_channel, n || '.1', asked_channel, asked_ts, revision, created_at + n,
-      json_set(body, '$.id', printf('r-%07d', n), '$.createdAt', created_at + n, '$.card.ts', n || '.1'), secret, pruned
+      json_set(body, '$.id', printf('r-%07d', n), '$.createdAt', created_at + n, '$.card.ts', n || '.1'), NULL, pruned
     FROM requests, numbers WHERE id = 'r-0000000';
     INSERT INTO sent (key, channel, ts, sent_at)
     SELECT 'card:' || id, 'C2', CASE WHEN created_at - (SELECT MIN(created_at) FROM requests) <= 120 THEN 'new.' || id ELSE card_ts END, 1

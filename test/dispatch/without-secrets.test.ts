@@ -1,4 +1,5 @@
 // Tests what is redacted in a plan's objects, and that stored digests and the undo stay unchanged.
+import { hasSecretInput } from "../../src/core/records/secret-input.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
@@ -21,14 +22,14 @@ const object = (copy: string, replicas = 1): JsonObject => ({
 
 function planOf(before: JsonObject, ref: ObjectRef = checkout): Plan {
   const change = { kind: "object", object: ref, operation: "update", before, after: before };
-  return { changes: [change], undo: { kind: "none" }, sensitive: false, digest: "sha256:as-it-was" } as unknown as Plan;
+  return { changes: [change], undo: { kind: "none" }, digest: "sha256:as-it-was" } as unknown as Plan;
 }
 const shownChange = (plan: Plan) => plan.changes[0] as PreviewedChange;
 
 test("what is compared at the execution stays whole, and only what is shown is hidden", () => {
   const plan = withoutSecrets(planOf(object(copyOf("Secret"))), clusters);
   const change = shownChange(plan);
-  assert.deepEqual([plan.digest, plan.sensitive, change.before], ["sha256:as-it-was", true, object(copyOf("Secret"))]);
+  assert.deepEqual([plan.digest, change.before], ["sha256:as-it-was", object(copyOf("Secret"))]);
   assert.match(JSON.stringify(displayedChange(change)), /"copy":"\*\*\* \([0-9a-f]{12}\)"/);
 });
 
@@ -40,7 +41,13 @@ test("a plan without anything to hide is the same plan", () => {
 test("a copy of an ordinary manifest is hidden, but such a plan can still be taken back", () => {
   const plan = withoutSecrets(planOf(object(copyOf("ConfigMap"))), clusters);
   assert.notEqual(displayedChange(shownChange(plan)), shownChange(plan));
-  assert.equal(plan.sensitive, false);
+  assert.equal(hasSecretInput(plan), false);
+});
+
+test("a command that writes a copy of a Secret counts as secret", () => {
+  const plan = planOf(object("a note"));
+  const changes = [{ ...shownChange(plan), after: object(copyOf("Secret")) }];
+  assert.equal(hasSecretInput(withoutSecrets({ ...plan, changes }, clusters)), true);
 });
 
 test("what drifts beside a plan is recorded without the values, also of a plan that was stored before they were hidden", () => {

@@ -6,7 +6,7 @@ import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { VerifyContext } from "../../src/plugin/index.ts";
-import { decryptRequest, encryptRequest } from "../../src/store/encryption.ts";
+import { toRequest, toRequestColumns } from "../../src/store/request-body.ts";
 import { sampleRequest } from "../store/samples.ts";
 import { serveFlags } from "./hosted.ts";
 
@@ -79,7 +79,7 @@ test("Guarantee (plugins): No part of a learned secret stays where a long senten
 });
 
 test("it is stored encrypted, kept while its key is missing, and erased at the end", () => {
-  const encryptor = { key: randomBytes(32), random: randomBytes };
+  const keys = { key: randomBytes(32), random: randomBytes, tagKey: () => Buffer.alloc(32) };
   const step = { index: 0, object: "x", state: "written", says: "", resourceVersion: null, auditId: null } as const;
   const execution = {
     runner: "a",
@@ -88,17 +88,14 @@ test("it is stored encrypted, kept while its key is missing, and erased at the e
     startedAt: 0,
     steps: [{ ...step, learned: { a: "plum" } }],
   };
-  for (const sensitive of [false, true]) {
-    const plan = { ...sampleRequest().plan, sensitive };
-    const request: Request = sampleRequest({ state: "verifying", execution, plan });
-    const { body, secret } = encryptRequest(request, encryptor);
-    assert.ok(typeof secret === "object" && secret !== null);
-    assert.deepEqual(body.execution?.steps, [step]);
-    assert.deepEqual(decryptRequest(body, secret.sealed, encryptor.key), request);
+  const request: Request = sampleRequest({ state: "verifying", execution });
+  const { body, secret = null } = toRequestColumns(request, keys);
+  const row = { id: request.id, body, secret };
+  assert.doesNotMatch(body, /plum/);
+  assert.deepEqual(toRequest(row, keys.key), request);
 
-    const unreadable = decryptRequest(body, secret.sealed, randomBytes(32));
-    assert.deepEqual(encryptRequest(unreadable, encryptor), { body, secret: "as-stored" });
-    const ended = encryptRequest({ ...request, state: "failed" }, encryptor);
-    assert.deepEqual([ended.secret, ended.body.execution?.steps], [null, [step]]);
-  }
+  const otherKeys = { ...keys, key: randomBytes(32) };
+  assert.deepEqual(toRequestColumns(toRequest(row, otherKeys.key), otherKeys), { body });
+  const ended = toRequestColumns({ ...toRequest(row, keys.key), state: "failed" }, keys);
+  assert.deepEqual([ended.secret, JSON.parse(ended.body).execution.steps], [null, [step]]);
 });

@@ -1,4 +1,7 @@
 // Tests that each past release's stored data opens fully, and that its pending work continues.
+import { join } from "node:path";
+import { findInFiles } from "../support/find-in-files.ts";
+import { plantedSecrets, plantSecrets } from "./planted-secrets.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approve, waitForCardText } from "../support/chat.ts";
@@ -6,18 +9,25 @@ import { ben, chloe } from "../support/test-env.ts";
 import { releaseIn, releases } from "./releases.ts";
 import { openSavedDemo } from "./saved-demo.ts";
 import { stories } from "./stories.ts";
-import { describeStory } from "./story.ts";
+import { describeStory, type Story } from "./story.ts";
 import { assertNamed, newestCard, replaced } from "./story-3b64685.ts";
+
+const holdsNoSecret: Story = (opened) => {
+  test("after its requests, returns and undos have run, no file has a secret that its plans had", () => {
+    assert.deepEqual(findInFiles(join(opened().directory, "data"), plantedSecrets), []);
+  });
+};
 
 for (const [name, parts] of Object.entries(stories))
   describeStory(
     `${name}, kept in a file`,
     async (t) => {
       const demo = await openSavedDemo(t, releaseIn(name), { hasDemoLimits: true });
+      plantSecrets(join(demo.directory, "data"));
       await demo.open();
       return demo;
     },
-    parts,
+    [...parts, holdsNoSecret],
   );
 
 test("each release has tests of what it stored", () => {

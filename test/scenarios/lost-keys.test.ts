@@ -58,7 +58,7 @@ test("each lost key keeps the bot from starting, by name; with new ones accepted
   assert.ok(readdirSync(data).includes("accept-keys.done"), "it counts once");
   for (const command of ["approvals", `request ${id}`]) {
     const says = await sendCommand(testEnv, ana, command);
-    assert.match(says, new RegExp(`The secret values of ${id} can't be decrypted`), command);
+    assert.match(says, new RegExp(`The plan of ${id} can't be decrypted`), command);
   }
   await testEnv.slack.as(ana).openHome();
   await testEnv.slack.waitForHome(ana, (view) => JSON.stringify(view).includes("can't be decrypted"));

@@ -10,7 +10,6 @@ import { type Balancer, startBalancer } from "../support/balancer.ts";
 import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { eventually } from "../support/hand-clock.ts";
 import { installedPackage } from "../support/installed.ts";
-import { longPause } from "../support/pause.ts";
 import { ana, ben, chloe, dev, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 // Loading from the sources can hold a replica for so long that PostgreSQL ends its open transaction.
@@ -20,8 +19,6 @@ const workloads = ["cart", "search", "recommendations"] as const;
 
 /** The queue only gives hints. Whether a starting replica reaches it within its deadline is the machine's pace. */
 const slowQueue = /"says":"[^"]*(timeout|no answer within)[^"]*","msg":"job queue is down/;
-/** A migration added columns to `jobs`, which an older replica reads with a prepared `SELECT *`. It connects again. */
-const staleStatement = /cached plan must not change result type","noticed":"(due )?jobs could not/;
 const faultsOf = ({ faults }: BotProcess) => faults.filter((line) => !slowQueue.test(line));
 
 interface Scene {
@@ -176,32 +173,21 @@ test("replicas are rolled one after the other under load: every command has its 
 });
 
 for (const release of releases)
-  test(`replicas of ${release.name} and of today share one store: each does what is asked, once, whichever takes it`, async (t) => {
+  test(`beside a replica of ${release.name} the upgrade changes nothing, and after its stop its request runs`, async (t) => {
     const scene = await arrive(t, 200);
-    const { testEnv } = scene;
-    const before = await programOf(t, release);
-    const old = await scene.start("data", before);
-    // Both before the upgrade: they go on beside new tables, but do not start on them.
-    const again = await scene.start("data3", before);
+    const { testEnv, url } = scene;
+    const old = await scene.start("data", await programOf(t, release));
     const asked = await requestChange(testEnv, ana, "restart cart because the old one planned it");
+    const stored = await sql(url, "SELECT body::json->>'plan' AS plan, secret FROM requests");
+
+    await assert.rejects(scene.start("data2"), /Stop every replica, then start this version/);
+    assert.deepEqual(await sql(url, "SELECT body::json->>'plan' AS plan, secret FROM requests"), stored);
+
+    assert.equal(await scene.end(old, "SIGTERM"), 0);
     await scene.start("data2");
     await approve(testEnv, ben, asked);
     await waitForCardText(testEnv, asked, /is done and verified/);
-    const changes = changing(testEnv);
-    const commands = typing(t, testEnv, [chloe, dev]);
-    const ended = () => sql(scene.url, "SELECT 1 FROM requests WHERE state = 'done'");
-    while (!changes.isOver() && (await ended()).length < 8) await longPause();
-    const done = await changes.stop();
-    await answeredOnce(testEnv, await commands.stop());
-    assert.deepEqual(
-      [old, again].flatMap(faultsOf).filter((line) => !staleStatement.test(line)),
-      [],
-    );
-    assert.deepEqual([await scene.end(old, "SIGTERM"), await scene.end(again, "SIGTERM")], [0, 0]);
-    const last = await requestChange(testEnv, ana, "restart search because the new one is alone");
-    await approve(testEnv, ben, last);
-    await waitForCardText(testEnv, last, /is done and verified/);
-    await wholeAndOnce(scene, done + 2);
+    await wholeAndOnce(scene, 1);
     assert.match(await sendCommand(testEnv, ana, "audit verify"), /entries are intact/);
   });
 

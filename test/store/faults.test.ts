@@ -264,7 +264,7 @@ test("a database of a newer version is refused, and one that is no database too"
   await assert.rejects(temporaryStore(t, { directory: other }), StoreUnavailable);
 });
 
-test("what a sensitive request holds is on the disk only encrypted, and erased at its end", async (t) => {
+test("what a request with a manifest holds is on the disk only encrypted, and erased at its end", async (t) => {
   const directory = temporaryDirectory(t);
   const store = await temporaryStore(t, { directory });
   const canary = "canary-hunter2";
@@ -275,7 +275,6 @@ test("what a sensitive request holds is on the disk only encrypted, and erased a
     invocation: { verb: "apply", args: { manifest: canary } },
     plan: {
       ...plain.plan,
-      sensitive: true,
       followUp: { verb: "apply", args: { manifest: canary } },
       undo: { kind: "command", invocation: { verb: "apply", args: { manifest: canary } }, says: "put it back" },
       changes: [
@@ -323,7 +322,7 @@ test("what a sensitive request holds is on the disk only encrypted, and erased a
 
 test("ciphertext moved to another request does not open", async (t) => {
   const directory = temporaryDirectory(t);
-  const plan = { ...sampleRequest().plan, sensitive: true };
+  const { plan } = sampleRequest();
   const store = await temporaryStore(t, { directory });
   await store.transact(async (tx) => {
     await tx.requests.insert(sampleRequest({ plan }));

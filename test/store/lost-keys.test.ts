@@ -7,7 +7,7 @@ import { type TestContext, test } from "node:test";
 import { acceptedKeys, acceptKeysFile } from "../../src/core/files/lost-keys.ts";
 import { random, requestId, sampleRequest, temporaryDirectory, temporaryStore } from "./samples.ts";
 
-const secretPlan = { ...sampleRequest().plan, sensitive: true };
+const secretPlan = sampleRequest().plan;
 
 /** A closed store with two requests that hold secrets. */
 async function written(t: TestContext) {

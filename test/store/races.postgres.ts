@@ -8,7 +8,7 @@ import { migrations } from "../../src/store/migrations/index.ts";
 import { migrateDatabase } from "../../src/store/postgres/migrate-offline.ts";
 import { freshDatabase, settingsFor, sql, storeAt } from "../postgres/fresh.ts";
 import { race } from "../postgres/races.ts";
-import { isCard, manualClock, sampleEvent, sampleMessage, sampleRequest, temporaryDirectory } from "./samples.ts";
+import { isCard, manualClock, random, sampleEvent, sampleMessage, sampleRequest, silent, temporaryDirectory } from "./samples.ts";
 
 const rounds = 40;
 
@@ -116,7 +116,8 @@ test("an office has one holder among replicas; whoever holds it keeps it, and it
 test("replicas that start at once on an empty database migrate it once, and all open it", async (t) => {
   const url = await freshDatabase(t);
   const options = { settings: settingsFor(url), name: "DATABASE_URL", local: localClock };
-  const done = await Promise.all(Array.from({ length: 12 }, () => migrateDatabase(options, 0)));
+  const keys = { directory: temporaryDirectory(t), isShared: true, random, log: silent };
+  const done = await Promise.all(Array.from({ length: 12 }, () => migrateDatabase(options, 0, keys)));
   assert.deepEqual(
     done.flat().toSorted(),
     migrations.map(({ name }) => name),

@@ -1,9 +1,11 @@
 // Tests that the cache of parsed requests gives only what the database has.
+import { readKey } from "../../src/store/keys.ts";
+import { toRequestColumns } from "../../src/store/request-body.ts";
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
-import { sampleRequest, temporaryDirectory, temporaryStore } from "./samples.ts";
+import { random, sampleRequest, temporaryDirectory, temporaryStore } from "./samples.ts";
 
 async function stored(t, request) {
   const directory = temporaryDirectory(t);
@@ -65,16 +67,19 @@ test("a step that leaves the plan alone shares it, and any other plan is written
   assert.equal(otherPlan.plan.title, "Scale checkout in shop to 4");
 });
 
-test("a plan that another process changed is parsed again, and is not written back as it was", async (t) => {
-  const { directory, store, read } = await stored(t, sampleRequest());
+test("a plan that another process changed is read again, and is not written back as it was", async (t) => {
+  const request = sampleRequest();
+  const { directory, store, read } = await stored(t, request);
   await read();
+  const keys = { key: readKey(directory, "requests.key"), random, tagKey: () => Buffer.alloc(32) };
+  const { body, secret } = toRequestColumns({ ...request, plan: { ...request.plan, title: "Scale it to 4" } }, keys);
   const other = new DatabaseSync(join(directory, "store.db"));
   t.after(() => other.close());
-  other.exec("UPDATE requests SET body = replace(body, 'in shop to 3', 'in shop to 4')");
+  other.prepare("UPDATE requests SET body = ?, secret = ?").run(body, secret);
 
   const changed = await read();
   await store.transact((tx) => tx.requests.replace({ ...changed, revision: 2 }, 1));
 
-  const { body } = other.prepare("SELECT body FROM requests").get();
-  assert.equal(JSON.parse(body).plan.title, "Scale checkout in shop to 4");
+  assert.equal((await read()).plan.title, "Scale it to 4");
+  assert.equal(other.prepare("SELECT secret FROM requests").get().secret, secret, "a step encrypts no plan again");
 });

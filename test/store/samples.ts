@@ -189,7 +189,6 @@ export function sampleRequest(over: Partial<Request> = {}): Request {
       verifyWithinMs: 60_000,
       followUp: null,
       digest: digestOf({ plan: "1" }),
-      sensitive: false,
     },
     policyDigest: digestOf({ policy: "1" }),
     rules: ["changes"],

@@ -1,4 +1,4 @@
-// Refuses the lifecycle events that are unsafe for a request whose secret values can't be decrypted.
+// Refuses the lifecycle events that are unsafe for a request whose plan can't be decrypted.
 
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -10,7 +10,7 @@ const unsafeEvents: ReadonlySet<LifecycleEvent["kind"]> = new Set(["claim", "rep
 export function unreadableRequestRefusal({ id }: Pick<Request, "id">): Refusal {
   return refuse(
     "request-unreadable",
-    `The secret values of ${id} can't be decrypted: the encryption key changed, or the database row is damaged.`,
+    `The plan of ${id} can't be decrypted: the encryption key changed, or the database row is damaged.`,
     `Cancel it, then request the change again: \`/ops cancel ${id}\``,
   );
 }

@@ -16,7 +16,8 @@ export function contentsText({ header, verifier, checkpoints, settings }: Checke
 }
 
 const effectOfMissingKey: Readonly<Record<KeyName, string>> = {
-  "requests.key": "open requests with secret values and refresh tokens can't be read, and statements get new keys",
+  "requests.key":
+    "open requests, the old values of undos and refresh tokens can't be read, and statements get new keys",
   "secret-tags.key": "votes on plans that hold Secrets no longer count",
   "audit.pem": "the log still verifies, but a person must accept a new signing key",
 };

@@ -159,7 +159,6 @@ function samplePlan(): Plan {
     verb: "rollback",
     schema: 1,
     digest: digestOf(after),
-    sensitive: false,
     changes: [
       {
         kind: "object",

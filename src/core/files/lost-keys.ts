@@ -22,7 +22,7 @@ export interface KeyLocation {
 /** The consequence of replacing each key. */
 const costs: Readonly<Record<KeyName, string>> = {
   "requests.key":
-    "requests, sign-ins and tokens that wait with secret values can't be read any more, recordings only with the old key's file, and statements get new keys",
+    "statements get new keys, and without the old key's file waiting requests, tokens, recordings and the old values of undos and returns can't be read any more",
   "secret-tags.key": "votes on plans that hold Secrets no longer count",
   "audit.pem": "nothing is changed until a person also accepts that another key signs the audit log",
 };

@@ -72,6 +72,8 @@ export interface Store extends TableReads, ExpiringReads {
   readonly digests: DigestReads;
   /** Returns counters that move whenever any process changes data that processes cache. */
   changes(): Promise<ChangeCounters>;
+  /** Leaves only the redacted form of the ended plans that nothing needs any more. Returns their number. */
+  eraseUnneededPlans(): Promise<number>;
   /**
    * Erases pruned data from the database's files, as far as this process can: a database server overwrites freed space
    * in its own time. Throws if it could not be done now.

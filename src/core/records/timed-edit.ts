@@ -52,7 +52,7 @@ export interface PlannedReturn {
   readonly lengthMs: number;
   readonly object: ObjectRef;
   readonly owner: OwnerName;
-  /** `before` is the original value, and `after` the temporary one. Neither is a secret. */
+  /** `before` is the original value, and `after` the temporary one. */
   readonly fields: readonly Edit[];
   /** The command that is run again for the return. It gets the values from `fields`. */
   readonly invocation: { readonly verb: string; readonly args: Readonly<Record<string, string>> };
@@ -142,4 +142,6 @@ export interface TimedEdit extends Omit<PlannedReturn, "risks" | "keep"> {
   /** The last call about a failing return, and how many there were. No return is requested before `retryAt`. */
   readonly trouble?: { readonly at: number; readonly calls: number; readonly says: string };
   readonly retryAt?: number;
+  /** Hidden values of it can't be decrypted with the store's key. Tags stand for them, so only a person can return it. */
+  readonly isUnreadable?: true;
 }

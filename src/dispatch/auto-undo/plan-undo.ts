@@ -13,6 +13,7 @@ import { commandContextOfRequest } from "../execute/context.ts";
 import type { ExecutionContext } from "../handling.ts";
 import { preparePlan } from "../plan/prepare.ts";
 import type { Invoked } from "../resolve/invoke-again.ts";
+import { isErasedCommand } from "../../core/records/secret-input.ts";
 import { invokeAgain } from "../resolve/invoke-again.ts";
 import { checkAsApproved, notAsApproved } from "./as-approved.ts";
 
@@ -23,6 +24,8 @@ interface DueUndo {
   /** A halt or a freeze does not refuse it: its request waits for their end. */
   readonly decide: (question: Question) => Promise<Decision | Refusal>;
 }
+
+const lostValuesText = "Its old values can't be decrypted, since the encryption key was lost.";
 
 export function approvalOf(change: Request): Pick<UndoneChange, "request" | "met" | "isByBreakGlass"> {
   const breakGlass = activeBreakGlassUse(change) === null ? {} : ({ isByBreakGlass: true } as const);
@@ -36,6 +39,7 @@ export async function planUndo(execution: ExecutionContext, change: Request): Pr
   const planned = change.plan.undoIfWorse;
   const action = planned && deps.verbs.get(planned.verb);
   if (planned === undefined || action === undefined) return notAsApproved;
+  if (isErasedCommand(change.plan, planned)) return { ...notAsApproved, message: lostValuesText };
   const invoked = await invokeAgain(clusters, action, planned);
   if (isRefusal(invoked)) return invoked;
   const commandContext = {

@@ -81,7 +81,7 @@ export function withLostFields(history: History, { request, object, live }: Look
   const later = history.writes.filter(({ at, effect }) => at > own.at && effect === "template");
   const writer = later.findLast((write) => write.request === undefined || write.fields.includes("sync"));
   if (writer === undefined) return history;
-  const isHidden = request.plan.sensitive || change.shown !== undefined;
+  const isHidden = request.plan.isRedacted === true || change.shown !== undefined;
   const mayBeUnsynced = own.request?.isIndirect === true && own.endedAt === null;
   const fields = contentEdits(change)
     .filter(({ path }) => path[1] === "template" && (!isHidden || path.at(-1) === "image"))

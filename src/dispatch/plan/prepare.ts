@@ -4,7 +4,6 @@ import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { withApprovedBinding } from "../../changes/bound-fields.ts";
 import type { Identities } from "../../changes/change-view.ts";
 import { identityKey, systemKey } from "../../changes/effect.ts";
-import { changeView } from "../../changes/view.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { DryRunDraft } from "../../core/ports/owner.ts";
@@ -171,16 +170,10 @@ function assemblePlan({ action, draft, changes, key, identities }: Parts): Plan 
     ...(draft.notBefore === undefined ? {} : { notBefore: draft.notBefore }),
     ...(draft.access === undefined ? {} : { access: draft.access }),
   };
-  // A manifest's content appears in the invocation and in the next stage too, not only in the changes.
-  const sensitive = takesDocument(action) || changes.some((change) => changeView(change).holdsSecrets);
   const notes = [...keptPodNotes(changes), ...draft.notes];
   const lasting = [...riskFactsOf(withoutPodCounts(changes), draft.access), ...draft.risks];
   const digest = planDigest({ ...meaning, risks: lasting }, key, identities);
-  return { ...draft, ...meaning, notes, digest, sensitive };
-}
-
-function takesDocument(action: AnyAction): boolean {
-  return Object.values(action.params).some((param) => param.place === "document");
+  return { ...draft, ...meaning, notes, digest };
 }
 
 const levels = { high: 0, medium: 1, low: 2 } as const;

@@ -3,17 +3,12 @@
 import { withOnlyShownFields } from "../../changes/commit.ts";
 import { shownReleaseChange } from "../../changes/release.ts";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
-import type { Kind } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { findCommit } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { objectChanges, type Plan, withObjects } from "../../core/records/plan.ts";
-import { collectSecretValues } from "../../kubernetes/redact-values.ts";
 
-/**
- * A Secret's values are hidden in all objects of the plan. The digest covers the real objects, and a plan that holds
- * more than it shows is stored encrypted.
- */
+/** A Secret's values are hidden in all objects of the plan. The digest covers the real objects. */
 export function withoutSecrets(plan: Plan, clusters: Clusters): Plan {
   // A release is the only change of its plan.
   const release = releaseIn(plan.changes);
@@ -34,11 +29,7 @@ function withObjectsShown(plan: Plan, clusters: Clusters): Plan {
     const isSame = before === change.before && after === change.after;
     return isSame ? change : { ...change, shown: { before: objectOf(before), after: objectOf(after) } };
   });
-  // Copies of other manifests are not secret, so such a plan keeps its command after its end, and can be undone.
-  const isSensitive = objects.some((change) => isSecret(change.object.kind)) || collectSecretValues(all).length > 0;
-  return { ...plan, changes, sensitive: plan.sensitive || isSensitive };
+  return { ...plan, changes };
 }
-
-const isSecret = ({ group, kind }: Kind): boolean => group === "" && kind === "Secret";
 
 const objectOf = (value: Json | undefined) => (isJsonObject(value) ? value : null);

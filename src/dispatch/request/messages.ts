@@ -12,6 +12,7 @@ import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Invocation } from "../../core/records/plan.ts";
 import { isApprovedWithRun, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
+import { isErasedCommand } from "../../core/records/secret-input.ts";
 import { hasWrittenNothing } from "../../core/records/unwritten.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
@@ -112,6 +113,7 @@ export function undoCommand(deps: Pick<Deps, "verbs">, request: Request): string
   const state = request.autoUndo?.state;
   if (invocation === undefined || request.undoes !== undefined || state === "requested" || state === "undone")
     return null;
+  if (isErasedCommand(request.plan, invocation)) return null;
   if (request.timedStatus?.isReturned || hasWrittenNothing(request)) return null;
   if (request.execution !== null && (isUnmerged(request) || request.execution.commit?.replacedAt)) return null;
   const action = deps.verbs.get(invocation.verb);

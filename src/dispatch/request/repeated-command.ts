@@ -9,9 +9,11 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { changedObjects, displayedChange, objectChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { RequestState } from "../../core/records/request-states.ts";
+import { isErasedCommand } from "../../core/records/secret-input.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { withoutRestartTime } from "../../kubernetes/history.ts";
+import { redactStored } from "../../kubernetes/redact-diff.ts";
 import { waitingStates } from "./similar-requests.ts";
 
 /** Once a request is approved, the same change may be wanted again. Retyping after Slack's error takes only moments. */
@@ -96,14 +98,21 @@ function isSameChange(first: Request, next: Request): boolean {
 export function isSameProposal(first: Request, next: Request): boolean {
   if (first.isUnreadable === true || first.plan.title !== next.plan.title.replaceAll(next.id, first.id)) return false;
   if (!isErased(first)) return JSON.stringify(sortedCommand(first)) === JSON.stringify(sortedCommand(next));
-  const shown = (request: Request) =>
-    requestObjects(request).map((change) => comparableMeaning({ ...change, ...displayedChange(change) }));
-  return requestObjects(first).length > 0 && canonicalJson(shown(first)) === canonicalJson(shown(next));
+  const stored = canonicalJson(requestObjects(first).map((change) => comparableMeaning(asShown(change))));
+  const isStored = (toForm: typeof asShown): boolean =>
+    stored === canonicalJson(requestObjects(next).map((change) => comparableMeaning(toForm(change))));
+  return requestObjects(first).length > 0 && (isStored(asShown) || isStored(asRedacted));
+}
+
+const asShown = (change: PreviewedChange): PreviewedChange => ({ ...change, ...displayedChange(change) });
+
+function asRedacted(change: PreviewedChange): PreviewedChange {
+  const { before, after } = displayedChange(change);
+  return { ...change, ...redactStored(fullName(change.object), { before, after }) };
 }
 
 /** Whether the store has dropped its arguments, as it does with every manifest. */
-export const isErased = ({ plan, invocation }: Request): boolean =>
-  plan.sensitive && Object.keys(invocation.args).length === 0;
+export const isErased = ({ plan, invocation }: Request): boolean => isErasedCommand(plan, invocation);
 
 function sortedCommand({ invocation }: Request): readonly unknown[] {
   return [invocation.verb, ...Object.entries(invocation.args).sort(([a], [b]) => (a < b ? -1 : 1))];

@@ -13,7 +13,7 @@ export interface StartedSync {
   readonly token: string;
 }
 
-/** Read from the goal, because the call of a sensitive plan is erased when it ends. */
+/** Read from the goal, because a call's body is erased when its request ends. */
 export function plannedSync({ goals }: Pick<Plan, "goals">): StartedSync | null {
   for (const goal of goals)
     if (goal.kind === "status" && goal.judge === argoSync.name)

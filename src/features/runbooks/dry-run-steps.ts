@@ -13,6 +13,7 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import { objectChanges, withObjects } from "../../core/records/plan.ts";
 import type { ApprovedStep, Command, Step } from "../../core/records/planned-runbook.ts";
+import { hasSecretInput } from "../../core/records/secret-input.ts";
 import { findSql } from "../../core/records/sql.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
@@ -81,7 +82,6 @@ type PlanOutline = Pick<
   | "alsoDecidedAs"
   | "typedAs"
   | "typedObjects"
-  | "sensitive"
   | "highlights"
   | "notRestored"
   | "end"
@@ -221,7 +221,7 @@ async function planInNewNamespace(
   if (draft === undefined || isRefusal(draft)) return null;
   const changes = objectChanges(draft.changes).map((change) => ({ ...change, after: mapAt(change.call.body) }));
   const isNew = changes.every(({ object }) => touched.has(`${object.cluster}:namespace/${object.namespace}`));
-  return isNew ? { ...draft, changes, risks: riskFactsOf(changes), sensitive: false } : null;
+  return isNew ? { ...draft, changes, risks: riskFactsOf(changes) } : null;
 }
 
 /** Refusals that an earlier step can fix. */
@@ -264,7 +264,7 @@ async function dryRunUndo(
     const { reach, risks, asks } = originalStep.step;
     return { ...originalStep, step: { ...step, reach, risks, asks, today: "" } };
   }
-  if (originalStep === undefined || plan === null || plan.undo.kind === "none" || plan.sensitive)
+  if (originalStep === undefined || plan === null || plan.undo.kind === "none" || hasSecretInput(plan))
     return refuse(
       "bad-argument",
       `The bot knows no way to take “${originalStep?.step.says}” back.`,

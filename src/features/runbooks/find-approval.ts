@@ -5,8 +5,9 @@ import type { RequestId } from "../../core/ids.ts";
 import { lruCache } from "../../core/lru-cache.ts";
 import type { Store } from "../../core/ports/store.ts";
 import { findRunbookChange } from "../../core/records/plan.ts";
-import type { RunbookChange } from "../../core/records/planned-runbook.ts";
+import type { RunbookChange, Step } from "../../core/records/planned-runbook.ts";
 import type { Request } from "../../core/records/request.ts";
+import { hasRedactedText } from "../../core/secrets/secret-tag.ts";
 
 export interface Approval {
   /** The approved request. Its state may be outdated. */
@@ -27,3 +28,10 @@ export async function findApproval(store: Store, id: RequestId): Promise<Approva
   cache.set(id, { approved, procedure });
   return { approved, procedure };
 }
+
+export const lostValuesText =
+  "Its hidden values can't be decrypted, since the encryption key was lost. Request it again.";
+
+/** Without the key only the redacted plan is left, and its tags must not be written in place of the values. */
+export const hasLostValues = ({ plan }: Request, { work }: Step): boolean =>
+  plan.isRedacted === true && hasRedactedText(work);

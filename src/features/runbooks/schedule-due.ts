@@ -24,7 +24,7 @@ import {
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import type { Approval } from "./find-approval.ts";
-import { findApproval } from "./find-approval.ts";
+import { findApproval, hasLostValues, lostValuesText } from "./find-approval.ts";
 import { personOfStep } from "./step-context.ts";
 import { beginRun } from "./store-run.ts";
 import { endSchedule, nextRunOrEndTime, reportSchedule } from "./store-schedule.ts";
@@ -54,6 +54,8 @@ export async function scheduleDue(
   const againAt = nextRunOrEndTime(schedule, now);
   await deps.store.transact(async (tx) => {
     if ((await tx.schedules.get(id))?.nextAt !== nextAt) return;
+    if (approval.procedure.steps.some((step) => hasLostValues(approval.approved, step)))
+      return endSchedule(deps, tx, schedule, { message: lostValuesText, by: null });
     if (now >= endsAt) return endSchedule(deps, tx, schedule, { message: "Its end date has come.", by: null });
     const skip = (at: number, message: string): Promise<void> => {
       const event = plainEvent("schedule.skipped", { actor: null, details: { due: at, says: message } });

@@ -6,6 +6,7 @@ import { effectChanges, objectChanges } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isOver } from "../../core/records/request.ts";
+import { isErasedCommand } from "../../core/records/secret-input.ts";
 import { findSql, isSqlRead } from "../../core/records/sql.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isCommandOrSql } from "../../core/sql/command-or-sql.ts";
@@ -69,7 +70,8 @@ async function finishStepRequest(context: StepContext, request: Request): Promis
   );
   if (writes.length === 0 && isWorthAnotherTry(context, request))
     return { kind: "wait", until: context.now, turn: { request: undefined } };
-  const undo = plan.undo.kind === "command" && !plan.sensitive ? plan.undo.invocation : null;
+  const undo =
+    plan.undo.kind === "command" && !isErasedCommand(plan, plan.undo.invocation) ? plan.undo.invocation : null;
   const uids = objectChanges(plan.changes).map(({ object }) => object.uid);
   const replicaFields = setsReplicas(plan) ? { replicas: Number(request.invocation.args.replicas) } : {};
   const output = writes.length === 0 ? null : await readOutput(context, plan);

@@ -8,7 +8,8 @@ import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { podSpecPath, startsWith } from "../../core/records/edit.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { OldPods, TimedEdit } from "../../core/records/timed-edit.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { hasRedactedText } from "../../core/secrets/secret-tag.ts";
 import { clustersAs } from "../../dispatch/api/execution.ts";
 import { listStarted, readHistory } from "../../dispatch/api/history.ts";
 import type { Deps } from "../../dispatch/deps.ts";
@@ -36,6 +37,9 @@ interface Reader {
   readonly hasLeft?: boolean;
 }
 
+export const lostValuesRefusal = (): Refusal =>
+  refuse("request-unreadable", "The original values can't be decrypted, since the encryption key was lost.", "");
+
 /** Without the requester the bot reads as itself, so that the calls end once it is done by hand. */
 export async function lookAsRequester(deps: Deps, timed: Timed): Promise<Look | Refusal> {
   const { edit, change } = timed;
@@ -57,6 +61,8 @@ export async function look(
   { clusters, isShutOut = false, hasLeft = false }: Reader,
 ): Promise<Look | Refusal> {
   const { edit, change } = timed;
+  // Against a tag, the temporary value would look like somebody else's change.
+  if (edit.isUnreadable === true && edit.fields.some(({ after }) => hasRedactedText(after))) return lostValuesRefusal();
   const cluster = requireCluster(clusters, edit.object.cluster);
   if (isRefusal(cluster)) return cluster;
   const live = await cluster.read(edit.object);

@@ -17,6 +17,7 @@ import { approvingUsers, type Request } from "../../core/records/request.ts";
 import type { TimedEdit, TimedStatus } from "../../core/records/timed-edit.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { maskStored } from "../../core/secrets/mask-by-origin.ts";
+import { hasRedactedText } from "../../core/secrets/secret-tag.ts";
 import { redactedMask } from "../../core/secrets/secrets.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { commandText } from "../../dispatch/api/arguments.ts";
@@ -148,7 +149,7 @@ export function formatByHand(
   const steps = fields.map((field) => {
     const [name, value] = [formatFields([field]), JSON.stringify(field.before)];
     if (field.before === undefined) return `remove ${name}`;
-    if (JSON.stringify(maskStored(field.before, redactedMask)) !== value)
+    if (hasRedactedText(field.before) || JSON.stringify(maskStored(field.before, redactedMask)) !== value)
       return `restore ${name}, whose value is hidden`;
     return value.length > maxValueLength ? `restore ${name} from the diff of ${id}` : `set ${name} to ${value}`;
   });

@@ -11,6 +11,7 @@ import { preparePlan } from "../../dispatch/api/plans.ts";
 import { asApprovedReturn, decideNow } from "../../dispatch/api/policy.ts";
 import { createDerivedRequest } from "../../dispatch/api/requests.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
+import { lostValuesRefusal } from "./look.ts";
 import { report } from "./record.ts";
 import { findRequester } from "./requester.ts";
 
@@ -21,6 +22,7 @@ export async function requestReturn(
   change: Request,
 ): Promise<Refusal | null> {
   const { deps } = commandDeps;
+  if (edit.isUnreadable === true) return lostValuesRefusal();
   const { verb } = edit.invocation;
   const action = deps.verbs.get(verb);
   if (action === undefined) return refuse("no-such-verb", `The command “${verb}” no longer exists.`, "");

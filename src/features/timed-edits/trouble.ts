@@ -67,7 +67,10 @@ export async function callPeople(
     if (failed !== undefined && stored.returnedBy !== failed.id) return;
     const written = failed !== undefined && findWrite(failed) === "made" && { unconfirmed: failed.id };
     const isBack = written !== false || stored.isSettled === true || stored.restartsOnly !== undefined;
-    const advice = `The bot keeps trying. ${isBack ? "To do it by hand, restart the pods that run the temporary value." : formatByHand(deps, stored)}`;
+    const byHand = isBack
+      ? "To do it by hand, restart the pods that run the temporary value."
+      : formatByHand(deps, stored);
+    const advice = stored.isUnreadable === true ? byHand : `The bot keeps trying. ${byHand}`;
     // The calls about a halt or a freeze must not delay the first one about a failure.
     const { trouble: _, ...uncalled } = stored;
     const trouble = await call(deps, tx, stored.waitsFor === undefined ? stored : uncalled, { why, advice });

@@ -30,6 +30,7 @@ import { webPage } from "./0026-web-page.ts";
 import { incidentKeys } from "./0027-incident-keys.ts";
 import { shells } from "./0028-shells.ts";
 import { appliedReleases } from "./0029-applied-releases.ts";
+import { encryptedPlans } from "./0030-encrypted-plans.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -61,4 +62,5 @@ export const migrations: readonly Migration[] = [
   incidentKeys,
   shells,
   appliedReleases,
+  encryptedPlans,
 ];

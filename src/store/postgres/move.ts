@@ -29,7 +29,9 @@ const bytesPerInsert = 2 * 1024 * 1024;
 export function moveInto(options: Pick<PostgresOptions, "settings" | "name" | "local">, move: Move): Promise<Moved> {
   const { where } = options.settings.address;
   return withOwnConnection(options, async (client) => {
-    await applyMigrations(client, migrations, move.now);
+    // Only a database with rows of an earlier version needs a key, and those are not this store's.
+    const loadKeys = () => Promise.reject(new Error(`The database ${where} holds other data: use an empty one.`));
+    await applyMigrations(client, migrations, { now: move.now, loadKeys });
     await beginWithMigrationLock(client);
     const moved = await copyAndVerify(client, move, where);
     await send(client, [command(moved.kind === "moved" ? "COMMIT" : "ROLLBACK")]);

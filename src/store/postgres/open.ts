@@ -1,12 +1,14 @@
 // Opens the store on PostgreSQL: connects, checks and migrates it, with one writer and a pool of readers.
+
 import pg from "pg";
 import type { RandomBytes } from "../../core/ids.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
 import type { AuditHead } from "../backend.ts";
 import { createDatabase } from "../dialect.ts";
-import { loadStoreKey } from "../key-fingerprint.ts";
+import { loadStoreKeys } from "../key-fingerprint.ts";
 import { formerRequestsKeys } from "../keys.ts";
+import type { LoadKeys } from "../migrate.ts";
 import { migrations } from "../migrations/index.ts";
 import { type AuditLoss, createStore, type StoreOptions } from "../store-on.ts";
 import type { Statement, StatementResult } from "../worker-messages.ts";
@@ -16,11 +18,12 @@ import { createCommitLookUp } from "./commit-outcome.ts";
 import { postgres } from "./dialect.ts";
 import { toFault } from "./faults.ts";
 import { inspectDatabase } from "./inspect.ts";
-import { applyMigrations } from "./migrate.ts";
+import { applyMigrations, type MigrationRun } from "./migrate.ts";
 import { hasRequestsOn, holdsRecord, storedHeadOn } from "./offline.ts";
 import { explainRefusal } from "./refusals.ts";
+import { postgresSession, vacuumTablesIfDue } from "./rewrite-session.ts";
 import type { AccessMode } from "./round.ts";
-import { send, sendOne } from "./send.ts";
+import { sendOne } from "./send.ts";
 import type { PostgresSettings } from "./session.ts";
 import { poolConfig } from "./settings.ts";
 import { closeWithTimeout, type PostgresOptions, withOwnConnection } from "./single-connection.ts";
@@ -104,11 +107,13 @@ async function openPostgresStore(
 ): Promise<Store> {
   const { settings, local, log } = options;
   const { where } = settings.address;
-  const key = await withOwnConnection(options, async (client) => {
-    if (mode === "read-write") await migrate(client, options, opening.clock.now());
-    return loadStoreKey((statements) => send(client, statements), { ...opening, log, isShared: true });
+  const loadKeys: LoadKeys = (session) => loadStoreKeys(session, { ...opening, log, isShared: true });
+  const sealer = await withOwnConnection(options, async (client) => {
+    if (mode === "read-write") await migrate(client, options, { now: opening.clock.now(), loadKeys });
+    const keys = await loadKeys(postgresSession(client));
+    if (mode === "read-write") await vacuumTablesIfDue(client, log);
+    return keys;
   });
-  const sealer = { key, random: opening.random };
   const pool = createPool(settings, { max: 1, pipeline: true }, log);
   const lookUp = createCommitLookUp({ pool, clock: local, tries: 4, pauseMs: 500 });
   const wentBack = (loss: AuditLoss): void => opening.wentBack?.(loss);
@@ -124,8 +129,8 @@ async function openPostgresStore(
   return createStore({ writer, database, sealer, formerKeys, exclusive: false, overwrite, close: end }, opening);
 }
 
-async function migrate(client: pg.Client, { settings, log }: PostgresOptions, now: number): Promise<void> {
-  const done = await applyMigrations(client, migrations, now).catch((error: unknown) => {
+async function migrate(client: pg.Client, { settings, log }: PostgresOptions, run: MigrationRun): Promise<void> {
+  const done = await applyMigrations(client, migrations, run).catch((error: unknown) => {
     throw explainMissingRights(error, settings.address) ?? error;
   });
   for (const migration of done) log.info("the database was migrated", { migration });

@@ -5,7 +5,7 @@ import type { Replacement, TableRow } from "../backup/restored-rows.ts";
 import { schemaAfter, type TableShape } from "../backup/schema.ts";
 import { migrations } from "../migrations/index.ts";
 import type { Row } from "../worker-messages.ts";
-import { beginWithMigrationLock, migrationStatements } from "./migrate.ts";
+import { beginWithMigrationLock, isBotRunning, migrationStatements } from "./migrate.ts";
 import { insertRowsStatement, rowsPerInsert } from "./move.ts";
 import { explainMissingRights } from "./open.ts";
 import { replacedName } from "./replaced.ts";
@@ -56,10 +56,8 @@ async function existingTables(client: Client, where: string): Promise<readonly s
   );
 }
 
-/** While any replica runs, one of them holds the lease for sending messages. */
 async function requireNoBot(client: Client, where: string): Promise<void> {
-  const live = command("SELECT name FROM leases WHERE until > extract(epoch FROM clock_timestamp()) * 1000");
-  if ((await sendOne(client, live)).rows.length === 0) return;
+  if (!(await isBotRunning(client))) return;
   throw new BackupRefused(
     `A bot is running on the database ${where}.`,
     "Stop every replica first. One that was killed counts as running for twelve seconds.",

@@ -9,7 +9,7 @@ const maxNamed = 300;
 const prepared = new Map<string, { readonly text: string; readonly name?: string }>();
 
 /** Control statements have nothing to plan. */
-const controlStatement = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|ALTER|CREATE|DECLARE|FETCH|CLOSE)\b/;
+const controlStatement = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|ALTER|CREATE|DECLARE|FETCH|CLOSE|VACUUM)\b/;
 
 function toPrepared(sql: string): { readonly text: string; readonly name?: string } {
   if (controlStatement.test(sql)) return { text: sql };

@@ -12,10 +12,9 @@ import { copyKeys, edited, filesIn, type Installation, textOf } from "./installa
 export type Install = (t: TestContext) => Promise<Installation>;
 
 const secret = "the-value-of-a-secret";
-const sensitive = sampleRequest({
+const withManifest = sampleRequest({
   id: requestId("2"),
-  plan: { ...sampleRequest().plan, sensitive: true },
-  invocation: { ...sampleRequest().invocation, args: { value: secret } },
+  invocation: { ...sampleRequest().invocation, args: { manifest: secret } },
 });
 
 /** A stopped bot with something in many tables. */
@@ -23,7 +22,7 @@ async function filled(here: Installation): Promise<Installation> {
   const store = await here.open();
   await store.transact(async (tx) => {
     await tx.requests.insert(sampleRequest({ says: "” \u0000 \u2028 ü \\ '" }));
-    await tx.requests.insert(sensitive);
+    await tx.requests.insert(withManifest);
     await tx.grants.insert(sampleGrant());
     await tx.outbox.put(sampleMessage());
     await tx.jobs.put({ id: "a", kind: "execute", request: requestId("1"), dueAt: 5 });
@@ -74,8 +73,8 @@ export function testMove(what: string, source: Install, target: Install): void {
     assert.ok(Number(takenAt) > 0 && Number(takenAt) <= Number(at));
     assert.deepEqual(log, { entries: 540, head: (await from.rows("SELECT hash FROM audit_head"))[0]?.hash });
     const store = await to.open();
-    const request = await store.requests.get(sensitive.id).finally(() => store.close());
-    assert.deepEqual(request?.invocation.args, { value: secret });
+    const request = await store.requests.get(withManifest.id).finally(() => store.close());
+    assert.deepEqual(request?.invocation.args, { manifest: secret });
   });
 }
 

@@ -13,8 +13,6 @@ import { checkBlocks } from "../../../src/integrations/slack/render/check.ts";
 import { parsePress } from "../../../src/integrations/slack/render/controls.ts";
 import { fit, messageBudget } from "../../../src/integrations/slack/render/fit.ts";
 import { type BlockContainer, olderBlocks } from "../../../src/integrations/slack/render/older-blocks.ts";
-import { outboxBody, readOutboxBody } from "../../../src/store/outbox-body.ts";
-import { sampleMessage } from "../../store/samples.ts";
 import { foldedText, messageText, openText } from "../../support/chat.ts";
 import { details, facts, list, newerTypes, steps, withNewerPieces } from "../../support/newer-pieces.ts";
 
@@ -118,13 +116,4 @@ test("a post counts as the bot's own in both forms, and not with another title o
   assert.equal(isOurs(JSON.stringify(blocks)), true);
   assert.equal(isOurs(JSON.stringify(olderBlocks(blocks, "message"))), true);
   assert.equal(isOurs(JSON.stringify(blocks).replace("undo grow", "approved")), false);
-});
-
-test("Guarantee (slack): During an upgrade, an older replica finds in the outbox only parts that it can send", () => {
-  const parts = [...withNewerPieces.parts, { kind: "list", rows: [[details]], toSee: "" } as const];
-  const row = sampleMessage({ message: message("A card", parts) });
-  const forOlder = JSON.stringify(JSON.parse(outboxBody(row)).message);
-  assert.doesNotMatch(forOlder, /"details"|"steps"|"more"/);
-  for (const text of ["OOMKilled", "exit code 1", "Cancel it"]) assert.ok(forOlder.includes(text), text);
-  assert.deepEqual(readOutboxBody(outboxBody(row)), row);
 });

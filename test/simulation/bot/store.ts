@@ -21,13 +21,13 @@ interface Options extends Required<Pick<StoreOptions, "committed">> {
 export async function openStoreInThread(run: BotProcess, { directory, random, committed }: Options): Promise<Store> {
   const { clock } = run;
   const worker = workerInThread(run, directory);
-  await migrate(worker, migrations, { now: clock.now(), requireFreeSpace: () => undefined });
+  const sealer = { key: Buffer.alloc(32, 1), random, tagKey: () => Buffer.alloc(32, 2) };
+  await migrate(worker, migrations, { now: clock.now(), requireFreeSpace: () => undefined, loadKeys: async () => sealer });
   const database = createDatabase(async (statement) => {
     const [result] = await worker.send({ to: "reader", begin: false, end: "none", statements: [statement] });
     return result ?? { rows: [], changes: 0 };
   });
   const writer = new Writer(worker);
-  const sealer = { key: Buffer.alloc(32, 1), random };
   const ends = { overwrite: () => writer.overwrite(), close: async () => undefined, formerKeys: () => [] };
   return createStore({ writer, database, sealer, exclusive: true, ...ends }, { clock, seal: hashRecord, committed });
 }

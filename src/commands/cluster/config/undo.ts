@@ -9,6 +9,7 @@ import type { Edit } from "../../../core/records/edit.ts";
 import { allObjectChanges, type Goal, type Invocation, type Undo } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { isHiddenValue } from "../../../core/secrets/hidden-value.ts";
+import { hasRedactedText } from "../../../core/secrets/secret-tag.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { canSpell, formatKeyValues, type KeyValue } from "../../../core/verbs/key-values.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -95,5 +96,8 @@ export async function readReplacedValues(
   if (plan === undefined || !change?.before || !goal?.keys.length)
     return refuse("no-such-request", `The bot has no such request that set keys of ${fullName(target)}.`, hint);
   if (plan.undo.kind === "none") return refuse("no-history", `It has no undo: ${plan.undo.because}`, hint);
-  return goal.keys.map((key) => toPair(key, at(change.before, "data", key)));
+  const pairs = goal.keys.map((key) => toPair(key, at(change.before, "data", key)));
+  if (plan.isRedacted === true && hasRedactedText(pairs))
+    return refuse("no-history", `The bot no longer has the old text of ${goal.keys.join(", ")}.`, hint);
+  return pairs;
 }

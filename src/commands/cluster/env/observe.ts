@@ -171,7 +171,7 @@ async function readReplacedTemplate(
     ({ object }) => fullName(object) === fullName(target) && object.uid === target.uid,
   )?.before;
   const template = at(before, "spec", "jobTemplate", "spec", "template") ?? at(before, "spec", "template");
-  if (isOffered && template !== undefined) return { template };
+  if (isOffered && template !== undefined && plan?.isRedacted !== true) return { template };
   return refuse(
     "no-such-request",
     `The bot has no such request that keeps these variables of ${fullName(target)}.`,

@@ -1,21 +1,18 @@
 // Names the objects that were applied together with a revision which a rollback leaves, and offers their undo.
 
-import { mapAt } from "../../../core/json/json.ts";
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { PastChange } from "../../../core/ports/past-changes.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { type Draft, objectChanges } from "../../../core/records/plan.ts";
-import { type Revision, withoutHash } from "../../../kubernetes/history.ts";
-import { isSameNormalized } from "../../../kubernetes/normalise.ts";
+import type { Revision } from "../../../kubernetes/history.ts";
 import { formatObjects } from "../releases/wording.ts";
+import { setsTemplate } from "../workloads/planned-template.ts";
 
 export interface AppliedWith {
   /** The bot's past changes of the workload, newest first. */
   readonly past: readonly PastChange[];
   readonly mayName: (change: PreviewedChange) => boolean;
 }
-
-const templateOf = (object: PreviewedChange["after"]) => withoutHash(mapAt(object, "spec", "template"));
 
 /** `left` are the revisions after the one that the rollback restores. */
 export function withReleaseUndo(
@@ -25,11 +22,12 @@ export function withReleaseUndo(
   { past, mayName }: AppliedWith,
 ): Draft {
   const isOwn = ({ object }: PreviewedChange): boolean => fullName(object) === fullName(ref);
-  const madeRevision = ({ before, after }: PreviewedChange): boolean =>
-    !isSameNormalized(templateOf(before), templateOf(after)) &&
-    left.some(({ template }) => isSameNormalized(template, templateOf(after)));
+  const madeRevision = ({ plan }: PastChange): boolean =>
+    objectChanges(plan.changes)
+      .filter(isOwn)
+      .some((change) => left.some(({ template }) => setsTemplate(plan, change, template)));
 
-  const applied = past.find(({ plan }) => objectChanges(plan.changes).some((one) => isOwn(one) && madeRevision(one)));
+  const applied = past.find(madeRevision);
   const others = objectChanges(applied?.plan.changes ?? []).filter((change) => !isOwn(change));
   if (applied?.plan.applied === undefined || others.length === 0) return draft;
 

@@ -2,7 +2,7 @@
 
 import { findInRevision } from "../../../changes/history/expired.ts";
 import { judgeHistory } from "../../../changes/history/judge.ts";
-import { at, mapAt, textAt } from "../../../core/json/json.ts";
+import { at, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
@@ -11,13 +11,13 @@ import { ownObjectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { knownBadUndo } from "../../../core/verbs/undo-if-worse.ts";
 import { rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
-import { isControlledBy, type Revision, withoutHash } from "../../../kubernetes/history.ts";
+import { isControlledBy, type Revision } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
-import { isSameNormalized } from "../../../kubernetes/normalise.ts";
 import { revisionNumbers } from "../../../kubernetes/revisions/undo-target.ts";
+import { setsTemplate } from "./planned-template.ts";
 import { differByTimedValues, type TimedRevision } from "./timed-revisions.ts";
 
 /** Lists the revisions oldest first, each with its `problem` and its timed values if it has any. */
@@ -86,12 +86,7 @@ function describeBotRollback({ revision }: Revision, past: readonly PastChange[]
 /** Judges by the last request that rolled out exactly this template. If it had several goals, another one may have failed. */
 function describeBotFailure({ template }: Revision, past: readonly PastChange[]): string | null {
   const lastChange = past.find(({ plan }) =>
-    ownObjectChanges(plan.changes).some(({ before, after }) => {
-      const [matchedBefore, matchesAfter] = [before, after].map((side) =>
-        isSameNormalized(withoutHash(mapAt(side, "spec", "template")), template),
-      );
-      return matchesAfter === true && matchedBefore === false;
-    }),
+    ownObjectChanges(plan.changes).some((change) => setsTemplate(plan, change, template)),
   );
   if (lastChange?.isCleared === true) return null;
   if (lastChange?.isWorse === true && lastChange.plan.goals.length === 1)

@@ -273,6 +273,6 @@ export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
   /** It is outside the digest. */
   readonly takes?: TakenFields;
   readonly returns?: ReturnedChange;
-  /** The plan's input may hold secret values. Such plans are stored encrypted and erased after they end. */
-  readonly sensitive: boolean;
+  /** The store has erased some of its values, or put tags in their place. It tells what happened, and can't be run. */
+  readonly isRedacted?: true;
 }

@@ -264,7 +264,7 @@ export interface Request {
   readonly says: string;
   /** Read it with `endFactsOf`, because older requests lack it. */
   readonly endFacts?: EndFacts;
-  /** Its secret values can't be decrypted with the store's key, so it can only be cancelled. Never stored. */
+  /** Its plan can't be decrypted with the store's key, so it can only be cancelled. Never stored. */
   readonly isUnreadable?: true;
   /** When the access that it gave ends, for the messages about its end. Never stored. */
   readonly accessUntil?: number;

@@ -5,6 +5,7 @@ import type { NewCommit } from "../../../core/ports/git.ts";
 import { applySplices, findCommit } from "../../../core/records/git.ts";
 import type { Plan } from "../../../core/records/plan.ts";
 import type { Request } from "../../../core/records/request.ts";
+import { hasManifest, hasSecretInput } from "../../../core/records/secret-input.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
 import { commandText, formatRequestAgainHint } from "../../../dispatch/api/arguments.ts";
@@ -48,7 +49,8 @@ async function offerNewRequest(
   { invocation, plan, undoes, reason, requester }: Request,
 ): Promise<void> {
   const action = run.deps.verbs.get(invocation.verb);
-  if (action === undefined || plan.sensitive || (undoes ?? plan.returns) !== undefined) return;
+  if (action === undefined || (undoes ?? plan.returns) !== undefined) return;
+  if (hasManifest(invocation) || hasSecretInput(plan)) return;
   // An agent's reason would become the person's own.
   const extras = { reason: requester.agent === undefined ? reason : null };
   const command = escapedText(commandText(action, invocation.args, extras));

@@ -7,6 +7,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { StepQuestion } from "../../../core/policy/policy.ts";
 import { type Edit, invertEdits } from "../../../core/records/edit.ts";
 import { allObjectChanges, type Invocation, objectChanges, type Plan, type Undo } from "../../../core/records/plan.ts";
+import { hasSecretInput } from "../../../core/records/secret-input.ts";
 import type { OwnerName, PlannedReturn } from "../../../core/records/timed-edit.ts";
 import { isRefusal, type Refusal, refuse, withHint } from "../../../core/refusal.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
@@ -64,7 +65,7 @@ export async function planWayBack(
   const questions = await toSteps(planning, "return", { invocation, plan: { ...back, ...typedSets } });
   if (isRefusal(questions)) return questions;
   const keep = escapedText(commandText(action, typed));
-  const isTypable = keep.length <= maxButtonValue && !plan.sensitive;
+  const isTypable = keep.length <= maxButtonValue && !hasSecretInput(plan);
   const wayBack: PlannedReturn = {
     lengthMs,
     object: live.ref,

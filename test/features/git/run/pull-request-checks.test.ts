@@ -118,7 +118,7 @@ test("another runner records nothing, even under the holder's fence", async (t) 
   assert.deepEqual([code, (await stored()).revision], ["request-over", request.revision]);
 });
 
-test("a voided approval offers no new request for a sensitive plan, a return, or a command that fits no button", async (t) => {
+test("a voided approval offers no new request for a manifest, a return, or a command that fits no button", async (t) => {
   const { acting, run, git, request, progress } = await stage(t);
   git.push("main", { "extra.yaml": "{}" });
   async function offered(more, ofPlan) {
@@ -126,7 +126,7 @@ test("a voided approval offers no new request for a sensitive plan, a return, or
     assert.equal(refusal.code, "plan-drifted");
     return (await progress()).requestAgain;
   }
-  assert.equal(await offered({}, { sensitive: true }), undefined);
+  assert.equal(await offered({ invocation: { ...request.invocation, args: { manifest: "kind: Job" } } }), undefined);
   assert.equal(await offered({}, { returns: { request: "r-0000000" } }), undefined);
   assert.equal(await offered({ reason: "x".repeat(2_000) }), undefined);
   assert.equal(await offered({ reason: "it fails" }), "rollback because it fails");
