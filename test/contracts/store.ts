@@ -435,6 +435,8 @@ export function storeContract(name: string, open: OpenForTest): void {
         await tx.grants.insert(sampleGrant({ id: one.id, state: "ended" }));
         await tx.reviews.insert(sampleReview("v1", { request: one.id, state: "ok" }));
       });
+      const other = await store.requests.get(two.id);
+      assert.equal(other?.id, two.id);
       const left: PrunedRequest = {
         id: one.id,
         verb: "scale",
@@ -449,9 +451,9 @@ export function storeContract(name: string, open: OpenForTest): void {
       for (const _ of [1, 2]) await store.transact((tx) => tx.requests.prune(left));
       assert.deepEqual(await store.requests.pruned(one.id), left);
       assert.equal(await store.requests.get(one.id), null);
-      assert.deepEqual(await store.requests.list({ limit: 9 }), [two]);
-      assert.deepEqual(await store.requests.list({ limit: 9, cardChannel: "C2" }), [two]);
-      assert.deepEqual(await store.requests.list({ limit: 9, object: "dev:shop/deployment/checkout" }), [two]);
+      assert.deepEqual(await store.requests.list({ limit: 9 }), [other]);
+      assert.deepEqual(await store.requests.list({ limit: 9, cardChannel: "C2" }), [other]);
+      assert.deepEqual(await store.requests.list({ limit: 9, object: "dev:shop/deployment/checkout" }), [other]);
       assert.equal(await store.requests.count({ states: ["done"] }), 1);
       assert.deepEqual(await store.requests.unpruned([one.id, two.id, requestId("9")]), new Set([two.id]));
       assert.deepEqual(await store.requests.unpruned([]), new Set());

@@ -19,7 +19,9 @@ async function restoredStore(t: TestContext, release: Release): Promise<Installa
 
 /** Only a rewrite of a table gives it a new file. The server compresses long rows, so a search of the file would prove nothing. */
 const readFiles = async (here: Installation): Promise<readonly unknown[]> =>
-  Object.values((await here.rows("SELECT pg_relation_filenode('requests') a, pg_relation_filenode('outbox') b"))[0] ?? {});
+  Object.values(
+    (await here.rows("SELECT pg_relation_filenode('requests') a, pg_relation_filenode('outbox') b"))[0] ?? {},
+  );
 
 async function assertNewFiles(here: Installation, before: readonly unknown[]): Promise<void> {
   const kept = (await readFiles(here)).filter((file) => before.includes(file));

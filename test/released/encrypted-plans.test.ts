@@ -101,7 +101,8 @@ test("with the key lost after the upgrade, history can be read and a grant ends"
   assert.doesNotMatch(rollback, /decrypted/);
   assert.match(await sendCommand(demo, ana, "request r-mnaprek"), /The plan of r-mnaprek can't be decrypted/);
 
-  const bindings = () => demo.cluster.objects.list("RoleBinding", "data").filter((one) => /gvnv4e9/.test(one.metadata.name));
+  const bindings = () =>
+    demo.cluster.objects.list("RoleBinding", "data").filter((one) => /gvnv4e9/.test(one.metadata.name));
   assert.equal(bindings().length, 1);
   await jumpTo(demo, "2026-12-19T00:27:00Z");
   await isGoneFrom(demo, "grants", "r-gvnv4e9");

@@ -28,7 +28,9 @@ export function plantSecrets(data: string): void {
 
   plantInOutbox(database);
   // A free page keeps what was deleted.
-  database.exec(`PRAGMA secure_delete = OFF; CREATE TABLE gone AS SELECT '${planted.deleted}' AS value; DROP TABLE gone`);
+  database.exec(
+    `PRAGMA secure_delete = OFF; CREATE TABLE gone AS SELECT '${planted.deleted}' AS value; DROP TABLE gone`,
+  );
   database.close();
 }
 

@@ -8,7 +8,7 @@ import { at, mapAt, numberAt } from "../../src/core/json/json.ts";
 import { dayMs, hourMs } from "../../src/core/time/duration.ts";
 import { rowsIn } from "../cli/backup/installation.ts";
 import { loseKey, replaceKey } from "../store/key-changes.ts";
-import { requestChange } from "../support/chat.ts";
+import { requestAndComplete, requestChange } from "../support/chat.ts";
 import { findInFiles } from "../support/find-in-files.ts";
 import { ownId, timedSteps } from "../support/for-a-time.ts";
 import { JumpClock } from "../support/jump-clock.ts";
@@ -40,7 +40,7 @@ const { say, start, run, soon, pass, heard } = timedSteps(testEnv, clock);
 async function seed(name: string): Promise<void> {
   const plain = deployment({ namespace: "shop", name, image: imageOf("v1"), replicas: 1 });
   const template = { ...mapAt(plain, "spec", "template"), spec: { containers: [{ name, image: imageOf("v1"), env }] } };
-  objects.put({ ...plain, spec: { ...mapAt(plain, "spec"), template, progressDeadlineSeconds: 1 } });
+  objects.put({ ...plain, spec: { ...mapAt(plain, "spec"), template } });
   while (numberAt(objects.get(shop(name)), 0, "status", "availableReplicas") < 1) await pause();
 }
 
@@ -72,10 +72,9 @@ test("Guarantee (secrets): Changes of a workload with passwords leave none in th
   await restart(() => assert.deepEqual(findInFiles(data, secrets), []));
 });
 
-test("days later only the plan of an undo is left, and a rollback still knows the revision that failed", async () => {
-  const failed = await start(setImage("broken", "missing"));
-  await soon(failed, /[Ff]ailed/);
-  await soon(await start(setImage("broken", "v3")), /Done and verified/);
+test("days later only the plan of an undo is left, and the revision that failed is still known", async () => {
+  objects.edit(shop("broken"), { spec: { progressDeadlineSeconds: 1 } });
+  await requestAndComplete(testEnv, ana, setImage("broken", "missing"), /failed \(r-/);
   const kept = await run("set config shop/kept PARTNER=none");
 
   await pass(hourMs);
@@ -83,7 +82,7 @@ test("days later only the plan of an undo is left, and a rollback still knows th
   await restart();
   await restart(() => assert.deepEqual(encryptedIds(), [{ id: ownId(kept) }]));
 
-  assert.match(await say("rollback shop/broken --dry-run"), /Revision 2 failed when it was rolled out/);
+  assert.match(await say(`${setImage("broken", "v2")} --undo-if-worse`), /Revision 2 failed when it was rolled out/);
   await run(`set config shop/kept --undo ${ownId(kept)}`);
   assert.equal(partnerIn("kept"), values.PARTNER);
 });
@@ -131,7 +130,7 @@ test("after the key was lost, a run and a schedule write no tag in place of a hi
 });
 
 test("after the key was lost, an armed undo that spells a hidden value is not run", async () => {
-  objects.edit(shop("armed"), { spec: { revisionHistoryLimit: 0, progressDeadlineSeconds: 600 } });
+  objects.edit(shop("armed"), { spec: { revisionHistoryLimit: 0 } });
   const card = await start("set env shop/armed PARTNER=none --undo-if-worse");
   await soon(card, /Done and verified/);
   await restart(() => loseKey(data));

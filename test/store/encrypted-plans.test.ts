@@ -11,9 +11,17 @@ import type { Run, StepResult } from "../../src/core/records/run.ts";
 import type { TimedEdit } from "../../src/core/records/timed-edit.ts";
 import { dayMs } from "../../src/core/time/duration.ts";
 import { rowsIn } from "../cli/backup/installation.ts";
+import { accountLink } from "../identity/make.ts";
 import { findInFiles } from "../support/find-in-files.ts";
 import { loseKey, replaceKey } from "./key-changes.ts";
-import { manualClock, sampleGrant, sampleMessage, sampleRequest, temporaryDirectory, temporaryStore } from "./samples.ts";
+import {
+  manualClock,
+  sampleGrant,
+  sampleMessage,
+  sampleRequest,
+  temporaryDirectory,
+  temporaryStore,
+} from "./samples.ts";
 
 const [password, random, short] = ["heron-saddle-5521", "Jv5Rn8Qx2Mc7Tz4Lk9Wb3Yd6", "k9#vQ"];
 const secrets = [password, random, short];
@@ -28,7 +36,10 @@ const [scale = assert.fail()] = objectChanges(sample.plan.changes);
 const workload = (image: string) => ({ spec: { template: { spec: { containers: [{ name: "app", image, env }] } } } });
 const change = { ...scale, call: { ...scale.call, body: [random] }, before: workload("a:v1"), after: workload("a:v2") };
 const execution = { runner: "a", fence: 1, leaseUntil: 0, startedAt: 0, steps: [] };
-const withPlan = (more: Partial<Plan> = {}): Request => ({ ...sample, plan: { ...sample.plan, changes: [change], ...more } });
+const withPlan = (more: Partial<Plan> = {}): Request => ({
+  ...sample,
+  plan: { ...sample.plan, changes: [change], ...more },
+});
 const undoBy = (args: Record<string, string>): Partial<Plan> => ({
   undo: { kind: "command", invocation: { verb: "set env", args }, says: `Set ${Object.values(args)} again` },
 });
@@ -150,9 +161,13 @@ const step: StepResult = {
   changed: { undo: timedEdit.invocation, uids: [] },
 };
 
+const link = accountLink("U1", "ana");
+
 async function filledStore(t: TestContext) {
   const here = await storeWith(t, withPlan());
   await here.store.transact(async (tx) => {
+    await tx.links.insert(link);
+    await tx.refreshTokens.put(link, { token: password, claimedUntil: 0 });
     await tx.outbox.put(card);
     await tx.timedEdits.put(timedEdit);
     await tx.runs.addResult({ id, request: id } as Run, step);
@@ -182,6 +197,7 @@ test("Guarantee (secrets): A new key encrypts all again, so the old key can be d
   for (const saved of [store.outputs.get(id), store.savedRows.get(id), store.appliedReleases.saved(id)])
     assert.notEqual(await saved, null);
   assert.equal((await store.transact((tx) => tx.grantTokens.take(id)))?.token, password);
+  assert.equal((await store.transact((tx) => tx.refreshTokens.get(link)))?.token, password);
   assert.deepEqual(findInFiles(directory, [oldCiphertext.slice(0, 60), ...secrets]), []);
 });
 

@@ -16,6 +16,10 @@ const link = await WorkerClient.open({
   maxPages: null,
 });
 process.stdout.write("begins\n");
-await migrate(link, [...migrations, futureMigration], { now: 1, requireFreeSpace: () => undefined, loadKeys: () => Promise.reject(new Error("no key is needed")) });
+await migrate(link, [...migrations, futureMigration], {
+  now: 1,
+  requireFreeSpace: () => undefined,
+  loadKeys: () => Promise.reject(new Error("no key is needed")),
+});
 await link.close();
 process.stdout.write("done\n");

@@ -8,7 +8,16 @@ import { migrations } from "../../src/store/migrations/index.ts";
 import { migrateDatabase } from "../../src/store/postgres/migrate-offline.ts";
 import { freshDatabase, settingsFor, sql, storeAt } from "../postgres/fresh.ts";
 import { race } from "../postgres/races.ts";
-import { isCard, manualClock, random, sampleEvent, sampleMessage, sampleRequest, silent, temporaryDirectory } from "./samples.ts";
+import {
+  isCard,
+  manualClock,
+  random,
+  sampleEvent,
+  sampleMessage,
+  sampleRequest,
+  silent,
+  temporaryDirectory,
+} from "./samples.ts";
 
 const rounds = 40;
 

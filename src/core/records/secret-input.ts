@@ -12,8 +12,9 @@ export const hasManifest = ({ args }: Invocation): boolean => args.manifest !== 
 export const isSecret = ({ object: { kind } }: PreviewedChange): boolean => kind.kind === "Secret" && kind.group === "";
 
 export function sendsSecretData(change: PreviewedChange): boolean {
+  if (!isSecret(change)) return false;
   const { body } = change.call;
-  return isSecret(change) && isJsonObject(body) && ("data" in body || "stringData" in body);
+  return isJsonObject(body) && ("data" in body || "stringData" in body);
 }
 
 export const isSecretEffect = (change: EffectChange): boolean =>

@@ -22,7 +22,11 @@ export async function openStoreInThread(run: BotProcess, { directory, random, co
   const { clock } = run;
   const worker = workerInThread(run, directory);
   const sealer = { key: Buffer.alloc(32, 1), random, tagKey: () => Buffer.alloc(32, 2) };
-  await migrate(worker, migrations, { now: clock.now(), requireFreeSpace: () => undefined, loadKeys: async () => sealer });
+  await migrate(worker, migrations, {
+    now: clock.now(),
+    requireFreeSpace: () => undefined,
+    loadKeys: async () => sealer,
+  });
   const database = createDatabase(async (statement) => {
     const [result] = await worker.send({ to: "reader", begin: false, end: "none", statements: [statement] });
     return result ?? { rows: [], changes: 0 };
