@@ -8,7 +8,7 @@ import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { endStep } from "./end-step.ts";
-import { findApproval, hasLostValues, lostValuesText } from "./find-approval.ts";
+import { findApproval } from "./find-approval.ts";
 import { checkStepGate, runConfirmStep, runMetricStep, runReadStep, runWaitStep } from "./passive-steps.ts";
 import { runApprovalStep, runChangeStep, runUndoStep } from "./request-step.ts";
 import { moveToStep } from "./state-machine.ts";
@@ -83,7 +83,6 @@ async function runCurrentStep(context: StepContext): Promise<StepMove> {
   if (gateMove !== null) return gateMove;
   switch (work.kind) {
     case "command": {
-      if (hasLostValues(context.approved, step)) return stepFailed(lostValuesText);
       const isRead = handling.deps.verbs.get(work.command.verb)?.kind === "read";
       return (isRead ? runReadStep : runChangeStep)(context, fillPlaceholders(work.command, runValues(context)));
     }

@@ -35,6 +35,7 @@ import {
   withIncidents,
 } from "../../dispatch/api/policy.ts";
 import { createRequest, type NewRequest } from "../../dispatch/api/requests.ts";
+import { hasLostValues, lostValuesText } from "./find-approval.ts";
 import { approvalStep } from "./model/step-verbs.ts";
 import type { InvokedStep } from "./plan-step.ts";
 import { affectedTargets, invokeStep, planStep, targetObjects } from "./plan-step.ts";
@@ -61,6 +62,7 @@ const alreadyGoneRefusals: ReadonlySet<string> = new Set([
 
 /** `undone` lists what was changed by the step that this one undoes. */
 export async function runChangeStep(context: StepContext, command: Command, undone?: StepChanges): Promise<StepMove> {
+  if (hasLostValues(context.approved, context.step)) return stepFailed(lostValuesText);
   const { handling, run, step, now } = context;
   const { deps } = handling;
   if (step.role === "step" && now >= Math.min(run.turn.since + step.timeoutMs, run.backAt ?? Infinity))

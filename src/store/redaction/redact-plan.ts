@@ -1,5 +1,5 @@
 // Makes the form of a plan that the store keeps in the clear: tags stand for all that cards and reads would hide.
-import { type Json, mapAt } from "../../core/json/json.ts";
+import { mapAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { ReleaseChange } from "../../core/records/helm.ts";
@@ -84,10 +84,10 @@ function redactRelease(change: ReleaseChange, redaction: Redaction): ReleaseChan
 function redactStep(step: ApprovedStep, { found }: Redaction): ApprovedStep {
   if (step.work.kind !== "command") return step;
   const { command } = step.work;
-  const { manifest } = command.typed;
-  if (manifest === undefined) return step;
+  const { manifest, ...others } = command.typed;
+  const mask = found.mask("runbook");
 
-  const masked: Json = maskStored(mapAt(tryJson(manifest)), found.mask("runbook"));
-  const typed = { ...command.typed, manifest: JSON.stringify(masked) };
+  const masked = manifest !== undefined && { manifest: JSON.stringify(maskStored(mapAt(tryJson(manifest)), mask)) };
+  const typed = { ...command.typed, ...maskSides(null, others, mask).after, ...masked };
   return { ...step, work: { ...step.work, command: { ...command, typed } } };
 }
