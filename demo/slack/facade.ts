@@ -103,6 +103,10 @@ export function makeLocalSlack(inside: SlackContext, controls: Controls): LocalS
       const old = channel(name);
       if (old === undefined) throw new Error(`there is no channel ${name}`);
       state.putChannel({ ...old, ...change });
+      if (change.kind !== undefined && change.kind !== old.kind) {
+        const text = `made this channel ${change.kind}`;
+        post(inside, { channel: old.id, user: old.creator, subtype: `channel_convert_to_${change.kind}`, text });
+      }
     },
     verifyRequestUrl: () => controls.http.verifyUrl(inside.newSecret()),
     stop: controls.stop,

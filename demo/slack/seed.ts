@@ -113,6 +113,7 @@ export const defaultChannels: readonly Channel[] = [
   channel({
     id: "C0PAYMENT",
     name: "payments",
+    kind: "private",
     members: ["U0ANA0001", "U0BEN0001", "U0CHLOE01", "U0DEV0001", "U0FINN001", BOT_USER, "U0GUEST01"],
     topic: "checkout, ledger, payouts",
   }),
@@ -120,12 +121,14 @@ export const defaultChannels: readonly Channel[] = [
   channel({
     id: "C0APPROVE",
     name: "platform-approvals",
+    kind: "private",
     members: [...six, BOT_USER],
     topic: "Requests that wait for approval",
   }),
   channel({
     id: "C0AUDITCH",
     name: "countersign-audit",
+    kind: "private",
     members: [...six, BOT_USER],
     topic: "Every step, as it happened",
   }),

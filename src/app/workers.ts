@@ -2,6 +2,7 @@
 
 import type { Jobs } from "../core/ports/jobs.ts";
 import { deliveryMessage } from "../dispatch/output/deliver.ts";
+import { channelFilter } from "../dispatch/privacy/public-channels.ts";
 import { dateLateMessage, isOutdatedAsk } from "../dispatch/request/outdated-asks.ts";
 import { withRestoreHold } from "../dispatch/restore/jobs.ts";
 import { holdListener } from "../dispatch/undelivered/held.ts";
@@ -37,14 +38,18 @@ export function startWorkers(
   const needsNoLease = database === null || isReadOnly(base);
   const lease = needsNoLease ? permanentLease(clock) : holdLeaderLease("outbox", { store, clock, log });
   closing.add(() => lease.stop());
+  const filterForChannel = channelFilter(dispatch.handling.deps, workspace.reached.sharing.isPrivate);
   const outboxStore: OutboxStore = {
     ...store.outbox,
     ...dispatch.outbox,
     ...holdListener(dispatch.handling.deps),
     isOutdated: async (row) =>
       (await isOutdatedAsk(store, row, clock.now())) || (await withdrawLateNotice(base, store, row)),
-    messageFor: async (row) =>
-      (await deliveryMessage(dispatch.handling.deps, row)) ?? dateLateMessage(store, row, clock.now()),
+    messageFor: async (row, options) => {
+      const message =
+        (await deliveryMessage(dispatch.handling.deps, row)) ?? (await dateLateMessage(store, row, clock.now()));
+      return filterForChannel({ ...row, message: message ?? row.message }, options);
+    },
     notePost: workspace.people.notePost,
     // A process that is alone with the store need not record its claims.
     ...(database === null ? { claim: async () => "claimed" } : {}),

@@ -9,6 +9,8 @@ import type { CommandDeps } from "./handling.ts";
 import { firstResult } from "./hooks.ts";
 import { requestKeptManifest } from "./kept-manifest.ts";
 import { findRequestFor, noVisibleRequest } from "./privacy/hidden-on-web.ts";
+import { directKey } from "./privacy/private-cards.ts";
+import { cardKey } from "./request/card-key.ts";
 import { handleLookingButton } from "./request/looking.ts";
 import { isOwnCard, readCardValue } from "./vote/own-buttons.ts";
 import { withdraw, withdrawnMessage } from "./vote/vote.ts";
@@ -106,7 +108,10 @@ function readShownId(action: string, value: string): RequestId | null {
 async function isGenuineCard({ deps }: CommandDeps, id: RequestId, card: CardOrigin): Promise<boolean> {
   if (card.ts === "") return true;
   const request = await deps.store.requests.get(id);
-  return request !== null && isOwnCard(deps, request, card);
+  if (request === null) return false;
+  if (await isOwnCard(deps, request, card)) return true;
+  const requesterCopy = directKey(cardKey(request), request.requester.userId);
+  return (await deps.store.outbox.keyOf(card.channelId, card.ts)) === requesterCopy;
 }
 
 function asCommand(origin: Origin, text: string): CommandInput {

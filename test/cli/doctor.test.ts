@@ -119,7 +119,7 @@ incidents: { channel: "#nowhere", updatesChannel: "#gone", alerts: { account: al
 
 test("channels that are missing, without the bot, or shared are told apart", async (t) => {
   const { doctor, slack } = await house(t, { channels: { approvals: "#nowhere", audit: "#countersign-audit" } });
-  slack.setChannel("#countersign-audit", { members: [] });
+  slack.setChannel("#countersign-audit", { kind: "public", members: [] });
   const first = await doctor();
   assert.match(first.out, /^FAIL {2}channel #nowhere: The bot can't find the channel #nowhere\.$/m);
   assert.match(
@@ -446,4 +446,16 @@ test("a caller of the approval service without a token fails, and no token is sh
   assert.match(without.out, /FAIL +approval service.*CI_TOKEN is not set.*openssl rand/s);
   assert.match(given.out, /approval service.*Each caller has its own token: ci\./);
   assert.doesNotMatch(given.out, /a-token-of/);
+});
+
+test("a public approvals or audit channel is reported, and so are approvers outside a private one", async (t) => {
+  const { doctor, slack } = await house(t);
+  await slack.as("U0BEN0001").leave("#platform-approvals");
+  slack.setChannel("#countersign-audit", { kind: "public" });
+  const { out } = await doctor();
+  assert.match(out, /^warn +channel #platform-approvals: These approvers are not in the channel.*: Ben[^,]*\.$/im);
+  assert.match(out, /^warn +channel #countersign-audit: The channel is public/im);
+
+  slack.setChannel("#platform-approvals", { kind: "public" });
+  assert.match((await doctor()).out, /#platform-approvals: The channel is public.*\n.*Change to a private channel/);
 });

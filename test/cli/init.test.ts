@@ -101,6 +101,28 @@ test("people are picked by name, a missing channel is created with them, and an 
   assert.ok(slack.channel("#ops-log")?.members.includes(slack.botUser));
 });
 
+test("both channels are created private with their people, and public ones of the usual names are passed over", async (t) => {
+  const taken = [channel({ id: "C0TAKEN01", name: "approvals", members: [finn] })];
+  const channels = [...defaultChannels.filter(({ name }) => name !== "countersign-audit"), ...taken];
+  const { init, yaml, slack } = await startInitEnv(t, { slack: { channels } });
+  await init([...inCluster, ...approvers]);
+
+  const names = { approvals: "#countersign-approvals", audit: "#countersign-audit" };
+  assert.deepEqual(yaml("countersign.yaml").channels, names);
+  for (const name of Object.values(names)) {
+    assert.equal(slack.channel(name)?.kind, "private");
+    assert.deepEqual(slack.channel(name)?.members.toSorted(), ["U0ANA0001", ben, chloe, slack.botUser, finn]);
+  }
+  assert.deepEqual(slack.channel("#approvals")?.members, [finn]);
+});
+
+test("a name that a private channel without the bot has taken is reported as such", async (t) => {
+  const hidden = channel({ id: "C0HIDDEN1", name: "approvals", kind: "private", members: [finn] });
+  const { init } = await startInitEnv(t, { slack: { channels: [...defaultChannels, hidden] } });
+  const { out } = await init([...inCluster, ...approvers]);
+  assert.match(out, /#approvals \(name_taken\)\. It exists as a private or archived channel/);
+});
+
 const refusals: readonly (readonly [string, readonly string[], RegExp, Record<string, string>?])[] = [
   ["a guest as approver", ["--approvers", "gus"], /no full member, called “gus”/],
   [

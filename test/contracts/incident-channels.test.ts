@@ -182,7 +182,7 @@ test("the directory knows which channels the bot created", async (t) => {
     restricting: () => new Set(),
   });
   assert.deepEqual(await directory.channel(id), { name: "inc-1", isDirect: false, isOurs: true });
-  assert.deepEqual(await directory.channel("C0PAYMENT"), { name: "payments", isDirect: false });
+  assert.deepEqual(await directory.channel("C0PAYMENT"), { name: "payments", isDirect: false, isPrivate: true });
 });
 
 test("forty channels queue behind one 429", async (t) => {

@@ -58,7 +58,7 @@ const formOf = (user, says) =>
 test("where Slack refuses files, a card can be approved, and its form shows the diff", async (t) => {
   refuseFiles(t);
   const card = await requestChange(testEnv, ana, "restart search");
-  assert.match(messageText(card), /Slack refused the file with the diff\. The approval form shows the whole change/);
+  assert.match(messageText(card), /The channel gets no file with the diff\. The approval form shows the whole change/);
   await testEnv.press(ben, card, "open-approve");
   assert.match(messageText(await formOf(ben, /~ change/)), /kubectl\.kubernetes\.io\/restartedAt/);
   await approve(testEnv, ben, card);

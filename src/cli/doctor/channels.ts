@@ -1,7 +1,9 @@
 // Checks that the configured Slack channels exist, have no outside readers, and let the bot post.
+
 import type { Config } from "../../core/config/config.ts";
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { checkReaders } from "./channel-readers.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 export const checkChannels: Check = async (context) => {
@@ -38,7 +40,8 @@ async function checkCommandChannel(context: CheckContext, name: string): Promise
   return finding.level === "fail" && typeof id === "string" ? { ...finding, level: "warn" } : finding;
 }
 
-async function checkChannel({ slack }: CheckContext, name: string): Promise<Finding> {
+async function checkChannel(context: CheckContext, name: string): Promise<Finding> {
+  const { slack } = context;
   const topic = `channel ${name}`;
   if (slack === null || slack.open === null)
     return fail(topic, "Skipped: Slack rejected the bot's token.", "Fix the bot token first.");
@@ -63,7 +66,11 @@ async function checkChannel({ slack }: CheckContext, name: string): Promise<Find
   if (at(info, "channel", "is_member") !== true)
     return fail(topic, "The bot is not a member.", `Type in that channel: /invite @countersign`);
   const bot = textAt(await api.call("auth.test", {}), "user_id");
-  return checkPosting(topic, at(info, "channel"), bot) ?? ok(topic, `The bot is a member of #${channel.name}.`);
+  return (
+    checkPosting(topic, at(info, "channel"), bot) ??
+    (await checkReaders(context, { name, id, isPrivate: channel.isPrivate === true })) ??
+    ok(topic, `The bot is a member of #${channel.name}.`)
+  );
 }
 
 /** Source: docs.slack.dev/reference/objects/conversation-object */

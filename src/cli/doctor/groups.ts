@@ -1,4 +1,6 @@
 // Checks that every group can be resolved, and that each approver group has a member.
+import type { Config } from "../../core/config/config.ts";
+import type { GroupName } from "../../core/ids.ts";
 import type { GroupConfig, Need } from "../../core/policy/policy.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "../../integrations/slack/clients.ts";
@@ -7,12 +9,8 @@ import { toFailure } from "../../integrations/slack/failure.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 export const checkGroups: Check = async (context) => {
-  const { rules, breakGlass } = context.config.policy;
-  const approverGroups = new Set(
-    rules.flatMap(({ effect }) =>
-      effect.kind === "approvals" ? [...needGroups(effect.requirement.need), ...effect.requirement.vetoGroups] : [],
-    ),
-  );
+  const { breakGlass } = context.config.policy;
+  const approverGroups = votingGroups(context.config.policy);
   if (breakGlass !== undefined) approverGroups.add(breakGlass.review.group);
   return Promise.all(
     context.config.policy.groups
@@ -21,7 +19,16 @@ export const checkGroups: Check = async (context) => {
   );
 };
 
-function needGroups(need: Need): readonly string[] {
+/** The groups that approve or veto requests. */
+export function votingGroups({ rules }: Config["policy"]): Set<GroupName> {
+  return new Set(
+    rules.flatMap(({ effect }) =>
+      effect.kind === "approvals" ? [...needGroups(effect.requirement.need), ...effect.requirement.vetoGroups] : [],
+    ),
+  );
+}
+
+function needGroups(need: Need): readonly GroupName[] {
   return need.kind === "votes" ? need.groups : need.of.flatMap(needGroups);
 }
 

@@ -125,35 +125,48 @@ export async function askChannels(
   draft: Draft,
 ): Promise<readonly PickedChannel[]> {
   const channels = await slack.listChannels(lookup);
-  const pick = async (flag: string, message: string, defaultName: string): Promise<PickedChannel> => {
+  const pick = async (flag: string, message: string, names: readonly string[]): Promise<PickedChannel> => {
+    // A bot can't make a channel private, so a public one of the usual name is passed over.
+    const isPublic = (name: string): boolean => channels.some((channel) => channel.name === name && !channel.isPrivate);
+    const defaultName = names.find((name) => !isPublic(name)) ?? names[0] ?? "";
     const flagValue = questions.take(flag)?.replace(/^#/, "").toLowerCase();
     const isTaken = channels.some(({ name }) => name === defaultName);
     const choices = [
-      ...(isTaken ? [] : [{ value: defaultName, label: `Create #${defaultName}` }]),
+      ...(isTaken ? [] : [{ value: defaultName, label: `Create #${defaultName}`, hint: "private" }]),
       ...channels
         .filter(({ isShared }) => !isShared)
         .toSorted(
           (a, b) => Number(b.name === defaultName) - Number(a.name === defaultName) || a.name.localeCompare(b.name),
         )
-        .map(({ name, isPrivate }) => ({ value: name, label: `#${name}`, hint: isPrivate ? "private" : "" })),
+        .map(({ name, isPrivate }) => ({
+          value: name,
+          label: `#${name}`,
+          hint: isPrivate ? "private" : "public: it gets only summaries",
+        })),
     ];
     const name = flagValue ?? (await questions.select({ flag, message }, choices, defaultName));
     const existing = channels.find((channel) => channel.name === name) ?? null;
     if (existing?.isShared === true)
       throw new UsageError(`--${flag}: other organisations can read #${name}. Pick another.`);
-    if (existing === null && name !== defaultName)
+    if (existing === null && !names.includes(name))
       throw new UsageError(
         `--${flag}: the bot sees no channel #${visible(name)}. Create it; if it is private, invite the bot.`,
       );
     return { name, existing };
   };
-  const approvals = await pick("approvals-channel", "Where do people approve requests?", "approvals");
-  const audit = await pick("audit-channel", "Where does the bot post its audit log?", "countersign-audit");
+  const approvals = await pick("approvals-channel", "Where do people approve requests?", [
+    "approvals",
+    "countersign-approvals",
+  ]);
+  const audit = await pick("audit-channel", "Where does the bot post its audit log?", [
+    "countersign-audit",
+    "countersign-audit-log",
+  ]);
   draft.config.set(["channels"], { approvals: `#${approvals.name}`, audit: `#${audit.name}` });
   return [approvals, audit];
 }
 
-/** Joins or creates the channels. A failure is a warning: `doctor` then says what to do by hand. */
+/** Joins the channels, or creates them as private ones. A failure is a warning: `doctor` then says what to do by hand. */
 export async function prepareChannels(
   questions: Questions,
   { api }: Workspace,
@@ -164,13 +177,19 @@ export async function prepareChannels(
     try {
       if (existing !== null) {
         await slack.joinChannel(api, existing);
+        if (!existing.isPrivate)
+          questions.warn(`#${name} is public, so it gets only summaries until you make it private.`);
         continue;
       }
       const problem = await invitePeople(api, await slack.createChannel(api, name), invited);
       if (problem !== null) questions.warn(`The bot created #${name}, but ${problem}. Invite them in Slack.`);
     } catch (error) {
       const why = failureText(toFailure(error));
-      questions.warn(`The bot could not set up #${name} (${why}). Create it, and type there: /invite @countersign`);
+      const fix =
+        why === "name_taken"
+          ? "It exists as a private or archived channel. Set another in the configuration, or type there"
+          : "Create it as a private channel, invite the people, and type there";
+      questions.warn(`The bot could not set up #${name} (${why}). ${fix}: /invite @countersign`);
     }
   }
 }

@@ -1,5 +1,6 @@
 // `request`: shows one request in full: its plan, votes, missing approvals and outcome.
 
+import { showingPlan } from "../../changes/harmless.ts";
 import { heldCardPart } from "../../changes/render/held-card.ts";
 import {
   deadlineText,
@@ -86,7 +87,8 @@ export const request = defineRead({
     parts.push(...stepParts(found), ...reviews.flatMap((review) => reviewParts(review, now)));
     const deadline = deadlineText(found);
     if (deadline.length > 0) parts.push({ kind: "small", text: deadline });
-    return message(`${found.id}: ${found.plan.title} (${found.state})`, parts, diffAttachment(found.plan, found.id));
+    const summary = `${found.id}: ${found.plan.title} (${found.state})`;
+    return showingPlan(found.plan, message(summary, parts, diffAttachment(found.plan, found.id)));
   },
 });
 

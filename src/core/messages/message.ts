@@ -143,6 +143,8 @@ export interface Message {
   readonly pages?: readonly (readonly Part[])[];
   /** A channel that gets the same message, so a person who asked there needs no separate answer. */
   readonly repeats?: string | null;
+  /** The answer shows a plan, which a public channel may see only if it is harmless. No surface shows this flag. */
+  readonly shownPlan?: "harmless" | "other";
   /** A query found nothing, so its words may have been a name. No surface shows it. */
   readonly isEmpty?: true;
   /** The first part warns only that the values begin later than was asked. No surface shows this flag. */

@@ -48,6 +48,8 @@ export interface People {
 export interface Channel {
   readonly name: string;
   readonly isDirect: boolean;
+  /** Only its members read it. */
+  readonly isPrivate?: true;
   /** The bot created the channel. Only such a channel can belong to an incident, whatever its name. */
   readonly isOurs?: true;
   /** Why the bot can't post there. */

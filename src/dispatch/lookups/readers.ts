@@ -107,7 +107,8 @@ interface KnownMembers {
 /** One entry is enough: every card that gets facts is in the approvals channel. */
 const knownMembers = new WeakMap<Store, KnownMembers>();
 
-function channelMembers(
+/** Null if Slack does not list them. */
+export function channelMembers(
   { store, clock, incidentChannels }: Deps,
   channelId: string,
 ): Promise<readonly string[] | null> {
@@ -118,5 +119,6 @@ function channelMembers(
     () => null,
   );
   knownMembers.set(store, { channelId, at: clock.now(), members });
+  void members.then((found) => found === null && knownMembers.delete(store));
   return members;
 }

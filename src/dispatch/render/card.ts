@@ -200,7 +200,7 @@ function diffInFormParts({ diffInForm, state, id }: Request): readonly Part[] {
   if (diffInForm !== true) return [];
   const isAsked = state === "planned" || state === "pending";
   const where = isAsked ? "The approval form shows the whole change." : `To read it: \`/ops request ${id}\``;
-  return [{ kind: "text", icon: "info", text: commands(`Slack refused the file with the diff. ${where}`) }];
+  return [{ kind: "text", icon: "info", text: commands(`The channel gets no file with the diff. ${where}`) }];
 }
 
 /** Renders the card of an earlier version: it has no buttons, and shows what changed since. */

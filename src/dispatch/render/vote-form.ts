@@ -16,11 +16,13 @@ import { sentence } from "../../core/verbs/command-text.ts";
 import { incidentParts } from "./card-incident.ts";
 import { sortRisks } from "./card-plan.ts";
 import { lookupParts, type ShownContext, whyParts } from "./context.ts";
-import { formPlan } from "./form-plan.ts";
+import { deletedContentParts, formPlan } from "./form-plan.ts";
 import { wholeReasonParts } from "./reason.ts";
 
 export interface FormFacts extends ShownContext {
   readonly isMatched: IsMatched;
+  /** The voter can't open the file with the diff. */
+  readonly lacksDiff?: boolean;
 }
 
 /** Everything that the change does is unfolded. Only unchanged fields and identifiers are folded. */
@@ -31,11 +33,12 @@ export function formBody(request: Request, choice: "approve" | "deny", facts: Fo
   const kinds = new Set(folded.map(({ kind }) => kind));
   const { agent } = requester;
   const client = agent === undefined ? [] : [`${clientLabel(agent)}: `, code(visible(agent.client))];
-  const content = formPlan(plan, risks, [
+  const introduction: readonly Piece[] = [
     ...whyParts(request, facts),
     ...(client.length === 0 ? [] : [{ kind: "small", text: client } as const]),
     ...freezeParts(facts),
-  ]);
+  ];
+  const content = formPlan(plan, risks, introduction, facts.lacksDiff === true ? deletedContentParts(plan) : []);
   const parts: Piece[] = [
     { kind: "text", text: [bold(plan.title)] },
     ...content.parts,

@@ -1,6 +1,7 @@
 // The stage "dry run": records a dry run, and shows its plan with what a request would need.
 
 import { formatInitialNeed } from "../../approvals/quorum/format-need.ts";
+import { showingPlan } from "../../changes/harmless.ts";
 import type { Decision } from "../../core/policy/policy.ts";
 import type { Reply } from "../../core/ports/surface.ts";
 import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
@@ -12,6 +13,7 @@ import { keepManifest } from "../kept-manifest.ts";
 import { commandToRequest } from "../offer-request.ts";
 import { lockedChanges } from "../plan/lock-keys.ts";
 import { privacyDetails } from "../privacy/commands.ts";
+import { replyWithAnswer } from "../privacy/public-answers.ts";
 import { dryRunMessage } from "../render/plan.ts";
 import { currentHaltText } from "../request/on-hold.ts";
 import { commandText } from "../resolve/command-text.ts";
@@ -33,7 +35,7 @@ export async function answerDryRun({ deps }: CommandDeps, planned: Planned, dryR
     keptManifest: hasButton ? await keepManifest(deps, command) : null,
     halted,
   });
-  return { kind: "message", message, audience: command.commandContext.isShared ? "channel" : "asker" };
+  return replyWithAnswer(deps, command.commandContext, showingPlan(plan, message));
 }
 
 async function recordDryRun(deps: Deps, { command, plan }: Planned, decision: Decision): Promise<void> {

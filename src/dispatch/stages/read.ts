@@ -6,6 +6,7 @@ import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { answerAs, noteRead } from "../handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "../handling.ts";
+import { replyWithAnswer } from "../privacy/public-answers.ts";
 import { refusal } from "../refused.ts";
 
 export async function answerRead(commandDeps: CommandDeps, command: ResolvedCommand): Promise<Reply> {
@@ -21,7 +22,7 @@ export async function answerRead(commandDeps: CommandDeps, command: ResolvedComm
   }
 
   if (isRefusal(answer)) return refusal(answer);
-  return { kind: "message", message: answer, audience: command.commandContext.isShared ? "channel" : "asker" };
+  return replyWithAnswer(deps, command.commandContext, answer);
 }
 
 /** A read that is refused or finds nothing may have been about another name. */

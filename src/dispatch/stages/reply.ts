@@ -1,5 +1,6 @@
 // The stage "reply": tells the sender of a change about the new request, or about the one that was there before.
 
+import { publicTitle } from "../../changes/harmless.ts";
 import { voteButtons } from "../../changes/render/review.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
@@ -39,8 +40,9 @@ function isPublic({ input, commandContext }: ResolvedCommand): boolean {
 
 async function replyWithReceipt(deps: Deps, command: ResolvedCommand, request: Request): Promise<Reply> {
   const { missing } = await findMissingApprovals(deps.people, request);
+  const title = isPublic(command) ? publicTitle(request.plan) : request.plan.title;
   const message = receiptMessage({
-    request,
+    request: { ...request, plan: { ...request.plan, title } },
     missing,
     halted: runsDuringHalt(request) ? null : await currentHaltText(deps),
     isShared: isPublic(command) && command.person.agent === undefined,

@@ -87,7 +87,7 @@ async function replaceFile(deps: Deps, tx: Tx, row: OutboxRow, { name, asText }:
   // Output must not lie in the outbox. The verb's answer does not pass through it.
   const hint = [`Slack rejected the file ${name}. To get its text: `, code(`/ops output ${row.request}`)];
   for (const message of isOutputRow(row) ? [notice("warn", hint)] : asText)
-    await tx.outbox.put({ ...postTo(channelId, filesAsTextKey(row.key), message), to });
+    await tx.outbox.put({ ...postTo(channelId, filesAsTextKey(row.key), message), to, request: row.request });
 }
 
 /** One notice per channel in this time. That also ends the loop if every admin channel refuses. */

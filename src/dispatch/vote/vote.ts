@@ -29,6 +29,7 @@ import { directKey } from "../privacy/private-cards.ts";
 import { Visibility } from "../privacy/visibility.ts";
 import { type FormFacts, formBody } from "../render/vote-form.ts";
 import { cardKey } from "../request/card-key.ts";
+import { findOutsiders } from "../request/outside-copies.ts";
 import { recheckIncidentPowers } from "../request/powers.ts";
 import { transition } from "../request/transition.ts";
 import { findCardHold } from "../undelivered/held-card.ts";
@@ -54,16 +55,31 @@ export async function openVote(
     await recordRefused(deps, request, voter, refusal, card.channelId);
     return refusal;
   }
-  const facts = await formFacts(deps, { request, voter, diagnoseAs });
+  const [facts, isOutside] = await Promise.all([
+    formFacts(deps, { request, voter, diagnoseAs }),
+    isOutsideChannel(deps, request, { voter, card }),
+  ]);
+  const lacksDiff = request.diffInForm === true || isOutside;
   return {
     ...voteFields(deps, { request, choice, userId: voter.account.userId }),
     body: withCardLink(
-      formBody(request, choice, facts),
-      card.ts === request.card.ts ? null : deps.linkTo(request.card, request.id),
+      formBody(request, choice, { ...facts, lacksDiff }),
+      lacksDiff || card.ts === request.card.ts ? null : deps.linkTo(request.card, request.id),
       request,
     ),
-    ...(choice === "approve" && request.diffInForm === true ? { votesOnLastPage: true } : {}),
+    ...(choice === "approve" && lacksDiff ? { votesOnLastPage: true } : {}),
   };
+}
+
+/** Such a voter can't open the card's thread. A copy of a private card has the files itself. */
+async function isOutsideChannel(
+  deps: Deps,
+  request: Request,
+  { voter, card }: Pick<OpenVoteInput, "voter" | "card">,
+): Promise<boolean> {
+  const { channelId } = request.card;
+  if (card.channelId === channelId || channelId !== deps.channels.approvals) return false;
+  return (await findOutsiders(deps, channelId, [voter.account.userId])).length > 0;
 }
 
 export async function formFacts(deps: Deps, shown: Parameters<typeof formContext>[1]): Promise<FormFacts> {

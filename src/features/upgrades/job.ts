@@ -1,5 +1,6 @@
 // The job of an upgrade window: it announces, counts down and reports, and resumes from the store after a restart.
 
+import { publicTitle } from "../../changes/harmless.ts";
 import { jobIdParts } from "../../core/ids.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
@@ -137,7 +138,7 @@ async function listChanges(
       changes.push([id, "private", "", ""]);
       isPrivate ||= !changesOnlySettings(request.plan);
     } else if (!changesOnlySettings(request.plan))
-      changes.push([id, request.plan.title, formatRequester(request.requester), request.state]);
+      changes.push([id, publicTitle(request.plan), formatRequester(request.requester), request.state]);
   }
   return {
     changes,

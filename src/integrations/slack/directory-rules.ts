@@ -96,7 +96,8 @@ export function channelFacts(channel: Json, home: SlackWorkspace): Channel | Ref
   if (isShared(channel, home)) return sharedChannel(name);
   if (isDirect) return { name, isDirect };
 
-  const open: Channel = isBot(textAt(channel, "creator"), home) ? { name, isDirect, isOurs: true } : { name, isDirect };
+  const named: Channel = at(channel, "is_private") === true ? { name, isDirect, isPrivate: true } : { name, isDirect };
+  const open: Channel = isBot(textAt(channel, "creator"), home) ? { ...named, isOurs: true } : named;
   if (at(channel, "is_archived") === true) return { ...open, closed: "archived" };
   return at(channel, "is_member") === false ? { ...open, closed: "not-a-member" } : open;
 }

@@ -89,7 +89,7 @@ export interface CreatedChannel {
 }
 
 export async function createChannel(api: Api, name: string): Promise<CreatedChannel> {
-  const answer = await api.call("conversations.create", { name });
+  const answer = await api.call("conversations.create", { name, is_private: true });
   return { id: textAt(answer, "channel", "id"), creator: textAt(answer, "channel", "creator") };
 }
 

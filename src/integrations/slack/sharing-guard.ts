@@ -16,7 +16,12 @@ export interface SharingGuard {
   check(channelId: string): Promise<Failure | null>;
   /** Whether `check` would return null without asking Slack. */
   isKnownOpen(channelId: string): boolean;
-  /** Takes note of an event that comes from a shared channel, as when the first outsider joins. */
+  /**
+   * Whether Slack says that only members read the channel. With `since`, it must have said so after that time.
+   * Throws `ChannelHeld` where `check` fails.
+   */
+  isPrivate(channelId: string, since?: number): Promise<boolean>;
+  /** Takes note of an event that comes from a shared channel, or from one that has become public. */
   heard(payload: Json): void;
   /** Its writes throw `ChannelHeld` where `check` fails. */
   wrap(api: Api): Api;
@@ -46,12 +51,12 @@ const describing: ReadonlySet<Method> = new Set(["conversations.create", "conver
 /** A post must end while its outbox row is claimed. A slower answer serves the next try. */
 const lookupMs = 2_000;
 
-type Verdict = Failure | "open";
+type Verdict = Failure | "public" | "private";
 const shared: Failure = { kind: "refused", code: sharedCode };
 
 function judge(channel: Json, home: SlackWorkspace): Verdict {
   if (textAt(channel, "id") === "") return { kind: "unknown", message: "unreadable answer" };
-  if (!isShared(channel, home)) return "open";
+  if (!isShared(channel, home)) return at(channel, "is_private") === true ? "private" : "public";
   return at(channel, "is_archived") === true ? { kind: "refused", code: "is_archived" } : shared;
 }
 
@@ -63,13 +68,25 @@ export function makeSharingGuard(lookup: Api, home: SlackWorkspace, clock: Clock
     ask: async (channel) => judge(at(await lookup.call("conversations.info", { channel }), "channel") ?? null, home),
   });
   // A direct message has one reader, whom the directory has checked.
-  const isKnownOpen = (channelId: string): boolean => /^[UWD]/.test(channelId) || verdicts.peek(channelId) === "open";
+  const isKnownOpen = (channelId: string): boolean =>
+    /^[UWD]/.test(channelId) || typeof verdicts.peek(channelId) === "string";
+
+  function lookUp(channelId: string): Promise<Verdict> {
+    const timedOut = (): Verdict => ({ kind: "unknown", message: "conversations.info timed out" });
+    return withTimeout(clock, lookupMs, verdicts.get(channelId).catch(toFailure), timedOut);
+  }
 
   async function check(channelId: string): Promise<Failure | null> {
     if (isKnownOpen(channelId)) return null;
-    const timedOut = (): Verdict => ({ kind: "unknown", message: "conversations.info timed out" });
-    const verdict = await withTimeout(clock, lookupMs, verdicts.get(channelId).catch(toFailure), timedOut);
-    return verdict === "open" ? null : verdict;
+    const verdict = await lookUp(channelId);
+    return typeof verdict === "string" ? null : verdict;
+  }
+
+  async function isPrivate(channelId: string, since?: number): Promise<boolean> {
+    if (since !== undefined && verdicts.peek(channelId) === "private") verdicts.forget(channelId, clock.now() - since);
+    const verdict = verdicts.peek(channelId) ?? (await lookUp(channelId));
+    if (typeof verdict !== "string") throw new ChannelHeld(verdict);
+    return verdict === "private";
   }
 
   async function call(api: Api, ...[method, args]: Parameters<Api["call"]>): ReturnType<Api["call"]> {
@@ -87,9 +104,12 @@ export function makeSharingGuard(lookup: Api, home: SlackWorkspace, clock: Clock
   return {
     check,
     isKnownOpen,
+    isPrivate,
     heard(payload) {
-      if (at(payload, "is_ext_shared_channel") === true)
-        verdicts.learn(textAt(payload, "event", "channel"), shared, clock.now());
+      const channelId = textAt(payload, "event", "channel");
+      if (at(payload, "is_ext_shared_channel") === true) verdicts.learn(channelId, shared, clock.now());
+      // Source: docs.slack.dev/reference/events/message, subtypes
+      else if (textAt(payload, "event", "subtype").startsWith("channel_convert_to_")) verdicts.forget(channelId, -1);
     },
     wrap: (api) => ({ call: (method, args) => call(api, method, args) }),
   };

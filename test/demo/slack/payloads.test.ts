@@ -54,7 +54,7 @@ describe("slack payloads", () => {
       team_id: "T0LOCAL01",
       team_domain: "acme-robotics",
       channel_id: "C0PAYMENT",
-      channel_name: "payments",
+      channel_name: "privategroup",
       user_id: ANA,
       user_name: "ana",
       command: "/ops",

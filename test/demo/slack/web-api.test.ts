@@ -48,7 +48,7 @@ test("an uninstalled app's token is account_inactive", async () => {
 
 test("posting needs an existing, open channel that the app is in", async () => {
   const post = (channel: string) => call(slack, "chat.postMessage", { channel, text: "x" });
-  slack.setChannel("#payments", { members: [ANA] });
+  slack.setChannel("#payments", { kind: "public", members: [ANA] });
   assert.equal((await post("C0PAYMENT")).error, "not_in_channel");
   assert.equal((await post("C0NOWHERE")).error, "channel_not_found");
   assert.equal((await post("C0OLDROOM")).error, "is_archived");

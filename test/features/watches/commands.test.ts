@@ -75,7 +75,7 @@ test("watch begins, changes and ends a watch, and refuses what its creator may n
   });
 
   await t.test("it is refused where the bot can't post, and works as soon as it is invited", async () => {
-    slack.setChannel("#payments", { members: [ana] });
+    slack.setChannel("#payments", { kind: "public", members: [ana] });
     assert.match(await type(ana, "watch shop", "#payments"), /bot is not in #payments/);
     slack.setChannel("#payments", { members: [ana, BOT_USER] });
     assert.match(await type(ana, "watch shop --topics releases for 10m", "#payments"), /now watches/);

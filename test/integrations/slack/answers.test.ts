@@ -95,7 +95,7 @@ describe("answers under faults", () => {
   it("an answer for all in a public channel that the bot is not in stands there", () =>
     onAnswers(said("shared", "channel"), async ({ slack }) => {
       const there = slack.channel("#payments")?.members ?? [];
-      slack.setChannel("#payments", { members: there.filter((member) => member !== slack.botUser) });
+      slack.setChannel("#payments", { kind: "public", members: there.filter((member) => member !== slack.botUser) });
       await slack.as(ANA).command("#payments", "/ops", "status --share");
       const shown = await slack.waitForMessage(({ text }) => text === "shared");
       assert.equal(shown.ephemeralTo, undefined);

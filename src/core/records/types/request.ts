@@ -186,7 +186,7 @@ export interface Request {
   readonly incident?: string;
   /** For a private incident: the people who have a copy of the card in a direct message. */
   readonly directTo?: readonly string[];
-  /** Slack refused the file of its card, so the approval form holds the whole diff. */
+  /** Slack refused the file of its card, or its channel is public, so the approval form holds the whole diff. */
   readonly diffInForm?: true;
   /** How often its card moved to another channel. */
   readonly moves?: number;

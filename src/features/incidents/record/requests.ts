@@ -1,8 +1,10 @@
 // Adds requests, votes and results to an incident's timeline and its lists of requests, in the transaction that records them.
 
 import { isDeepStrictEqual } from "node:util";
+import { isHarmlessEvent } from "../../../audit/sentences/harmless.ts";
 import { Names } from "../../../audit/sentences/phrases.ts";
 import { renderClause, sentence } from "../../../audit/sentences/sentence.ts";
+import { hasHarmlessOutcome, publicTitle } from "../../../changes/harmless.ts";
 import { formatState } from "../../../changes/render/request.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import { plainText } from "../../../core/messages/plain-text.ts";
@@ -78,9 +80,15 @@ async function addTimelineEntries(
   names.learn(records);
 
   for (const record of records.filter(({ code }) => !omittedCodes.includes(code))) {
-    const text = `${request.id}: ${plainText(sentence(renderClause(record, names)))}`;
+    const text = `${request.id}: ${plainText(sentence(renderClause(withoutValues(record, request), names)))}`;
     await tx.incidents.putEntry(requestEntry(incident, request, record, text));
   }
+}
+
+/** The timeline and the report are posted in the incident's channel, which may be public. */
+function withoutValues(record: AuditRecord, { plan }: Request): AuditRecord {
+  if (isHarmlessEvent(record.code) || hasHarmlessOutcome(plan)) return record;
+  return { ...record, details: { ...record.details, title: publicTitle(plan), says: "", evidence: "" } };
 }
 
 /** The incident that it was merged into lists the request too. */
@@ -116,7 +124,7 @@ async function noteOutsideEnd(
   { request, ended }: { readonly request: Request; readonly ended: AuditRecord },
 ): Promise<void> {
   const text = redact(
-    `${request.plan.title} ${formatState(request)}. ${formatRequester(request.requester)} requested it in another channel (${request.id}).`,
+    `${publicTitle(request.plan)} ${formatState(request)}. ${formatRequester(request.requester)} requested it in another channel (${request.id}).`,
   );
   await tx.incidents.putEntry(requestEntry(before, request, ended, text));
 

@@ -1,5 +1,6 @@
 // Reads the timelines, requests and metrics from which an incident report is drafted.
 
+import { publicTitle } from "../../../changes/harmless.ts";
 import { formatState } from "../../../changes/render/request.ts";
 import { formatRequester } from "../../../core/records/agent-names.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
@@ -87,7 +88,7 @@ function formatRequestSummary(request: Request): string {
     ? ` It was approved with ${request.under.request}.`
     : " It needed no approval.";
   return [
-    `${request.plan.title} ${formatState(request)}. ${formatRequester(request.requester)} requested it.`,
+    `${publicTitle(request.plan)} ${formatState(request)}. ${formatRequester(request.requester)} requested it.`,
     request.requirement === null ? noVoteText : formatVoters("approve", "approved") || " Nobody approved it.",
     formatVoters("deny", "denied"),
     breakGlass === null ? "" : ` ${breakGlass.by.name} used break-glass: ${breakGlass.reason}`,

@@ -11,6 +11,8 @@ export interface OutgoingMessage {
   readonly alsoSent: readonly number[];
   /** The keys of the other audit lines, each of which may start a thread. */
   readonly otherKeys?: readonly string[];
+  /** All merged audit lines, the first included. */
+  readonly lines?: readonly OutboxRow[];
 }
 
 /** Roughly the most characters of audit lines in one message. */
@@ -65,15 +67,19 @@ function mergeAuditLines(first: OutboxRow, list: readonly OutboxRow[]): Outgoing
     lines.push(row);
   }
   if (lines.length < 2) return { row: first, message: first.message, alsoSent: [] };
-  const parts: Part[] = lines.flatMap((row) => row.message.parts);
-  const summary = `${lines.length} events: ${first.message.summary}`;
   const others = lines.slice(1);
   return {
     row: first,
-    message: { summary, parts, attachments: [] },
+    message: joinLines(lines.map(({ message }) => message)),
     alsoSent: others.map(({ id }) => id),
     otherKeys: others.map(({ key }) => key),
+    lines,
   };
+}
+
+export function joinLines(lines: readonly Message[]): Message {
+  const parts: Part[] = lines.flatMap((line) => line.parts);
+  return { summary: `${lines.length} events: ${lines[0]?.summary}`, parts, attachments: [] };
 }
 
 /** An earlier attempt may have had fewer audit lines. The lines after its last one are still to be sent. */

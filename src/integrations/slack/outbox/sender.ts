@@ -8,7 +8,7 @@ import type { SlackSession } from "../connect.ts";
 import { ChannelHeld, type Failure, failureText, isGone, isOutage, toFailure } from "../failure.ts";
 import { decideRetry, resendAfterMs } from "./after-failure.ts";
 import { claimMs, startAttempt } from "./attempt.ts";
-import { type OutgoingMessage, upToLine } from "./batch.ts";
+import { joinLines, type OutgoingMessage, upToLine } from "./batch.ts";
 import { HeldChannels, type PostListener } from "./held-channels.ts";
 import { InFlight } from "./in-flight.ts";
 import { makePace, type Pace, type PaceKey } from "./pace.ts";
@@ -34,8 +34,8 @@ export interface SenderLease {
 export interface OutboxStore extends OutboxReads, OutboxListener, Partial<HoldListener>, PostListener {
   /** Whether the row has waited for so long that it must not be sent. */
   isOutdated?(row: OutboxRow): Promise<boolean>;
-  /** Returns what to send in place of the stored message, or null. If it throws, the row is tried again. */
-  messageFor?(row: OutboxRow): Promise<Message | null>;
+  /** Returns what to send in place of the stored message. If it throws, the row is tried again. */
+  messageFor?(row: OutboxRow, options: { readonly isPost: boolean }): Promise<Message>;
 }
 
 export interface SenderOptions {
@@ -106,7 +106,7 @@ export function makeSender(
       const claimAgain = async () => lease.heldSince() === since && (await claimRows()) === "claimed";
       const attempt = startAttempt(clock, slackSession.clients.lookup, claimAgain);
       const history = { threadTs, before, mayHaveArrived };
-      const message = (await store.messageFor?.(row)) ?? outgoing.message;
+      const message = await messageToSend(outgoing, isPost);
       const sending = send({ ...context, attempt }, { ...outgoing, message }, history);
       const { lastKey, ...sent } = await attempt.limit(sending);
       const { alsoSent, otherKeys = [] } = upToLine(outgoing, lastKey);
@@ -128,6 +128,12 @@ export function makeSender(
       await thenReload(handleFailure(outgoing, error, key));
       return false;
     }
+  }
+
+  async function messageToSend({ row, lines }: OutgoingMessage, isPost: boolean): Promise<Message> {
+    const messageOf = async (one: OutboxRow): Promise<Message> =>
+      (await store.messageFor?.(one, { isPost })) ?? one.message;
+    return lines === undefined ? messageOf(row) : joinLines(await Promise.all(lines.map(messageOf)));
   }
 
   /** Even if the work fails, it may have changed rows in the store. */

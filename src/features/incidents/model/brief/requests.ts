@@ -1,5 +1,6 @@
 // Keeps an incident's lists of what was tried and what waits in step with its requests.
 
+import { publicTitle } from "../../../../changes/harmless.ts";
 import { formatState } from "../../../../changes/render/request.ts";
 import type { Thread } from "../../../../core/messages/thread.ts";
 import { formatRequester } from "../../../../core/records/agent-names.ts";
@@ -69,7 +70,7 @@ function toAttempt(incident: Incident, request: Request): Attempt | null {
   const isOfService = changesService(request, incident);
   const outcome = outcomeOf(request, { before, isOfService, incident });
   const by = formatRequester(request.requester);
-  const attempt = { request: id, title: redact(plan.title), verb: plan.verb, by, ranAt, isOfService, outcome };
+  const attempt = { request: id, title: redact(publicTitle(plan)), verb: plan.verb, by, ranAt, isOfService, outcome };
   return isInconclusive(request) ? { ...attempt, isInconclusive: true } : attempt;
 }
 
@@ -100,7 +101,7 @@ function toWaiting(request: Request, linkTo: LinkTo): WaitingRequest | null {
   if (isOver(request) || changeStartedAt(request) !== null || isApprovedWithRun(request)) return null;
 
   const { id, plan, state, version } = request;
-  const named = { request: id, title: redact(plan.title) };
+  const named = { request: id, title: redact(publicTitle(plan)) };
   if (state === "pending")
     return { ...named, says: redact(`waits for ${request.says}`), reviewAt: linkTo(request.card, id), version };
 

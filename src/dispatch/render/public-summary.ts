@@ -1,0 +1,84 @@
+// Renders what a public channel gets in place of a message that may hold a ConfigMap's values or SQL.
+// It takes only mentions and listed buttons from that message. All else is rendered anew from the request.
+
+import { hasHarmlessOutcome, publicTitle } from "../../changes/harmless.ts";
+import { deadlineText, formatState, sentence, stateIcon } from "../../changes/render/request.ts";
+import { voteParts } from "../../changes/render/votes.ts";
+import { mentionedUsers } from "../../core/messages/mentions.ts";
+import { type Button, bold, code, type Message, message, type Part, person } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import { keepButtons } from "../../core/messages/pieces.ts";
+import type { OutboxMessage } from "../../core/records/outbox.ts";
+import type { Request } from "../../core/records/request.ts";
+import { visible } from "../../core/text/visible.ts";
+import { whyParts } from "./context.ts";
+import { denialText, outcomeText } from "./outcome.ts";
+
+const isWaiting = ({ state }: Request): boolean => state === "planned" || state === "pending";
+
+export function summaryCard(request: Request, card: Message): Message {
+  const { id, plan } = request;
+  const title = publicTitle(plan);
+  const risks = [...new Set(plan.risks.filter(({ isKnown }) => isKnown !== true).map(({ kind }) => kind))];
+  const deadline = deadlineText(request);
+  const form = isWaiting(request) ? " Approvers read all of it in the approval form." : "";
+
+  return message(`${title} ${formatState(request)} (${id})`, [
+    { kind: "heading", icon: stateIcon(request), text: title },
+    ...whyParts(request, {}),
+    ...(risks.length === 0 ? [] : [{ kind: "text", icon: "warn", text: [`Risks: ${risks.join(", ")}`] } as const]),
+    { kind: "text", icon: "lock", text: [`This channel is public, so it does not get the change itself.${form}`] },
+    ...voteParts(request),
+    statePart(request),
+    ...harmlessButtons(request, card),
+    { kind: "small", text: [...deadline, deadline.length === 0 ? "" : " · ", code(id)] },
+  ]);
+}
+
+function statePart(request: Request): Part {
+  if (isWaiting(request)) return { kind: "text", text: [`Waiting for ${request.says}.`] };
+
+  const state = bold(sentence(formatState(request).replace(/^(?:is|was) /, "")));
+  const outcome = hasHarmlessOutcome(request.plan) ? outcomeText(request) : [];
+  return { kind: "text", text: denialText(request) ?? [state, " ", ...outcome] };
+}
+
+export function replacedSummaryCard({ id }: Request): Message {
+  return notice("undo", [`The plan of ${id} changed, so votes on this card no longer count. It has a newer card.`]);
+}
+
+/** For any other message about the request. */
+export function summaryNotice(request: Request, { key, message: whole }: OutboxMessage): Message {
+  const news = formatNews(request, key);
+  const mentions = mentionedUsers(whole).flatMap((userId) => [person(userId), " "]);
+  const icon = key.startsWith("break-glass:") ? "high" : stateIcon(request);
+
+  return message(news, [
+    { kind: "text", icon, text: [...mentions, news] },
+    { kind: "small", text: ["This channel is public, so it gets no details. ", code(`/ops request ${request.id}`)] },
+    ...harmlessButtons(request, whole),
+  ]);
+}
+
+function formatNews(request: Request, key: string): string {
+  const { id, plan, brokenGlass } = request;
+  const title = publicTitle(plan);
+  const [kind = "", about] = key.split(":");
+
+  if (kind === "break-glass" && about === "used" && brokenGlass !== undefined)
+    return `Break-glass by ${visible(brokenGlass.by.name)}: ${title} (${id}). “${visible(brokenGlass.reason)}”`;
+  if (kind === "break-glass") return `There is news on the review of a break-glass: ${title} (${id}).`;
+  if (["ask", "tell", "announce", "result"].includes(kind))
+    return `${title} ${isWaiting(request) ? `needs ${request.says}` : formatState(request)} (${id}).`;
+  return `There is news on ${id}: ${title}.`;
+}
+
+/** Every member's Slack gets a button's value, though it is not drawn. So that may name only the request or its run. */
+function harmlessButtons({ id, plan }: Request, { parts }: Message): readonly Part[] {
+  const namesOnlyRequest = new RegExp(`^(?:[a-z-]+ ){0,2}${id}(?:[-: ]\\d+)*(?: --dry-run)?$`);
+  const isHarmless = ({ value }: Button): boolean => hasHarmlessOutcome(plan) || namesOnlyRequest.test(value);
+  return keepButtons(
+    parts.filter((part) => part.kind === "buttons"),
+    isHarmless,
+  );
+}
