@@ -5,13 +5,13 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { startShipped, withoutSlackRates } from "../../bench/shipped.ts";
-import { defaultChannels } from "../../demo/slack/seed.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { programsFor } from "../cluster/build.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { installedPackage } from "../support/installed.ts";
+import { privateChannels } from "../support/private-channels.ts";
 import { firstRun } from "../support/run-init.ts";
 import { type App, expectedNamespaces } from "./app.ts";
 import { people } from "./people.ts";
@@ -107,7 +107,7 @@ export const channelOf = ({ name }: App): string => `#app-${name}`;
 
 /** Each app has a channel, so that answers can't be mixed up. */
 function startSlack(apps: readonly App[]) {
-  const [general] = defaultChannels;
+  const [general] = privateChannels;
   const own = apps.map((app, index) => ({ ...general, id: `C0APP${index}`, name: channelOf(app).slice(1) }));
-  return startLocalSlack({ port: 0, limits: "off", channels: [...defaultChannels, ...own] });
+  return startLocalSlack({ port: 0, limits: "off", channels: [...privateChannels, ...own] });
 }

@@ -15,10 +15,10 @@ import {
 } from "../support/incidents.ts";
 import { watchChannels } from "../support/public-slack.ts";
 import { advanceTime, until } from "../support/scenario-steps.ts";
-import { ana, ben, finn } from "../support/test-env.ts";
+import { ana, ben, chloe, finn } from "../support/test-env.ts";
 
 const [approvals, audit] = ["#platform-approvals", "#countersign-audit"];
-const values = /heron|plover|avocet/;
+const withValues = /.{0,200}(?:heron|plover|avocet)/g;
 
 async function start(t: TestContext, publicChannels: readonly string[] = []) {
   const config = (text: string) => withBreakGlass()(oneApproval(withIncidents()(text)));
@@ -27,25 +27,22 @@ async function start(t: TestContext, publicChannels: readonly string[] = []) {
   cluster.objects.put(configMap("tariffs", { PARTNER: "heron", REBATE: "plover" }));
   for (const name of publicChannels) slack.setChannel(name, { kind: "public" });
 
-  const watched = ["#general", ...publicChannels];
+  const watched = [...publicChannels];
   const direct = (user: string, says: RegExp) =>
     slack.waitUntil(() => slack.directMessages(user).find((one) => says.test(lineOf(one))), `${says}`);
-  const formText = async (user: string) => {
-    const { view } = await slack.waitForModal(user, (shown) => /Your vote counts/.test(JSON.stringify(shown)));
-    return messageText(view);
-  };
-  return { testEnv, slack, watched, direct, formText, publicText: watchChannels(slack, () => watched) };
+  const waitForForm = (user: string, says: RegExp) => slack.waitForModal(user, (view) => says.test(messageText(view)));
+  return { testEnv, slack, watched, direct, waitForForm, publicText: watchChannels(slack, () => watched) };
 }
 
 test("public channels get no value of a ConfigMap, and the approver and the requester get all", async (t) => {
-  const { testEnv, slack, direct, formText, publicText } = await start(t, [approvals, audit]);
+  const { testEnv, slack, direct, waitForForm, publicText } = await start(t, [approvals, audit, "#general"]);
 
   await slack.as(ana).command("#general", "/ops", "set config shop/tariffs PARTNER=avocet because of the contract");
   const card = await testEnv.card(({ text }) => /configmap\/tariffs.*waits to be approved/.test(text));
-  assert.match(lineOf(card), /of the contract.*This channel is public.*Waiting for 1 approval/);
+  assert.match(lineOf(card), /the contract.*This channel is public.*Waiting for 1 approval/);
 
   await testEnv.press(ben, card, "open-approve");
-  assert.match(await formText(ben), /heron.*avocet/s);
+  await waitForForm(ben, /heron.*avocet/s);
   await slack.as(ben).submit({});
   await waitForPost(testEnv, "#general", /configmap\/tariffs.*is done/);
   await direct(ana, /r-\w+ is done.*Set PARTNER to avocet.*Plan the undo/);
@@ -53,14 +50,14 @@ test("public channels get no value of a ConfigMap, and the approver and the requ
   await slack.as(ana).command("#general", "/ops", "set config shop/missing PARTNER=avocet");
   await waitForPost(testEnv, audit, /request\.refused/);
   await waitForPost(testEnv, audit, /execution\.ended/);
-  assert.match(publicText(), /approved it/);
-  assert.doesNotMatch(publicText(), values);
+  await waitForPost(testEnv, audit, /ben approved it/);
+  assert.deepEqual(publicText().match(withValues), null);
   assert.doesNotMatch(publicText(), /^file /m);
   assert.deepEqual(slack.violations(), []);
 });
 
 test("a channel that has just become public gets no diff, and the form shows what is deleted", async (t) => {
-  const { testEnv, slack, formText } = await start(t);
+  const { testEnv, slack, waitForForm } = await start(t);
   const first = await requestChange(testEnv, ana, "delete shop/configmap/tariffs");
   await slack.waitUntil(() => slack.messages(approvals).find(({ files }) => files.length > 0), "the diff");
   await testEnv.vote(ben, first, "deny", "not yet");
@@ -73,28 +70,36 @@ test("a channel that has just become public gets no diff, and the form shows wha
   const card = await requestChange(testEnv, ana, "delete shop/configmap/tariffs");
   await until(testEnv, card, "The approval form shows the whole change");
   await testEnv.press(ben, card, "open-approve");
-  assert.match(await formText(ben), /What is deleted.*PARTNER: heron.*REBATE: plover/s);
+  await waitForForm(ben, /What is deleted.*PARTNER: heron.*REBATE: plover/s);
 
   await testEnv.idle();
   const later = slack.messages(approvals).filter(({ ts }) => ts >= card.ts);
-  assert.deepEqual(later.flatMap(({ files }) => files), []);
-  assert.doesNotMatch(JSON.stringify(later), values);
+  assert.deepEqual(
+    later.flatMap(({ files }) => files),
+    [],
+  );
+  assert.deepEqual(JSON.stringify(later).match(withValues), null);
 });
 
-test("the card of a rollback in a public channel has nothing that was looked up for the members", async (t) => {
-  const { testEnv, slack, publicText } = await start(t, [approvals]);
+test("a harmless card in a public channel has nothing that was looked up for the members", async (t) => {
+  const { testEnv, slack } = await start(t);
   await slack.as("U0DEV0001").leave(approvals);
   await slack.as("U0EVE0001").leave(approvals);
 
   const card = await requestChange(testEnv, ana, "scale search 5");
+  await until(testEnv, card, /2 of 2/);
+
+  slack.setChannel(approvals, { kind: "public" });
   await testEnv.idle();
-  assert.match(lineOf(card), /replicas: \d+ → 5/);
-  assert.doesNotMatch(publicText(), /pods? (is |are )?ready|^file /m);
+  await testEnv.press(ben, card, "start-looking");
+  const updated = lineOf(await until(testEnv, card, /is looking/));
+  assert.match(updated, /replicas: 2 → 5/);
+  assert.doesNotMatch(updated, /2 of 2/);
 });
 
 test("an incident's public channel gets no value in a receipt, a dry run, a summary, a notice or the timeline", async (t) => {
   const { testEnv, slack, watched, publicText } = await start(t);
-  const { room } = await declareIncident(testEnv, "P2 prices are wrong");
+  const { room } = await declareIncident(testEnv, "prices are wrong");
   watched.push(room);
   const type = (text: string) => slack.as(ana).command(room, "/ops", text);
 
@@ -108,21 +113,23 @@ test("an incident's public channel gets no value in a receipt, a dry run, a summ
   await waitForEphemeral(testEnv, ana, /avocet.*Only you see this/, () => type(`request ${idOf(card)}`));
   await approve(testEnv, ben, card);
   await waitForPost(testEnv, room, /configmap\/tariffs.*is done/);
+  await type("changes -n shop");
+  await waitForPost(testEnv, room, /configmap\/tariffs in shop on production, by/);
   await type("incident timeline --share");
   await waitForPost(testEnv, room, /asked to run “set config”/);
 
   await testEnv.idle();
-  assert.doesNotMatch(publicText(), values);
+  assert.deepEqual(publicText().match(withValues), null);
 });
 
 test("a public channel that is told of break-glass learns who used it, and no value", async (t) => {
-  const { testEnv, publicText } = await start(t, ["#payments"]);
+  const { testEnv, publicText } = await start(t, ["#payments", "#general"]);
   const card = await requestChange(testEnv, ana, "set config shop/tariffs PARTNER=avocet");
   await breakGlass(testEnv, ana, { id: idOf(card), target: "tariffs" });
 
   await waitForPost(testEnv, "#payments", /Break-glass by .*configmap\/tariffs/);
   await testEnv.idle();
-  assert.doesNotMatch(publicText(), values);
+  assert.deepEqual(publicText().match(withValues), null);
 });
 
 test("a requester outside the approvals channel has the card in a direct message, with its diff and its buttons", async (t) => {
@@ -137,7 +144,7 @@ test("a requester outside the approvals channel has the card in a direct message
   assert.equal((await direct(ana, /Denied by .*we still need it/)).ts, copy.ts);
 
   const cancelled = await requestChange(testEnv, ana, "scale search 4");
-  await testEnv.press(ana, await direct(ana, /Scale search.*Waiting for/), "cancel-request");
+  await testEnv.press(ana, await direct(ana, /Scale search.*Waiting for.*Cancel/), "cancel-request");
   await waitForCardText(testEnv, cancelled, /cancelled/);
 
   const done = await requestChange(testEnv, ana, "scale search 5");
@@ -152,18 +159,20 @@ test("a requester outside the approvals channel has the card in a direct message
 test("a requester in the approvals channel gets no copy", async (t) => {
   const { testEnv, slack } = await start(t);
   await approve(testEnv, ben, await requestChange(testEnv, ana, "set config shop/tariffs PARTNER=avocet"));
-  await waitForPost(testEnv, "#payments", /is done.*avocet/);
+  await waitForPost(testEnv, "#general", /is done.*avocet/);
   await testEnv.idle();
   assert.deepEqual(slack.directMessages(ana), []);
 });
 
 test("an approver outside the approvals channel votes from the direct message, and reads the whole change", async (t) => {
-  const { testEnv, slack, direct, formText } = await start(t);
-  await slack.as(ben).leave(approvals);
+  const { testEnv, slack, direct, waitForForm } = await start(t);
+  const approvers = [ben, chloe, finn];
+  for (const user of approvers) await slack.as(user).leave(approvals);
 
   const card = await requestChange(testEnv, ana, "delete shop/configmap/tariffs");
-  await testEnv.press(ben, await direct(ben, /waits for you/), "open-approve");
-  assert.match(await formText(ben), /What is deleted.*PARTNER: heron/s);
-  await slack.as(ben).submit({});
+  const called = await slack.waitUntil(() => approvers.find((user) => slack.directMessages(user).length > 0), "a call");
+  await testEnv.press(called, await direct(called, /waits for you/), "open-approve");
+  await waitForForm(called, /What is deleted.*PARTNER: heron/s);
+  await slack.as(called).submit({});
   await waitForCardText(testEnv, card, /is done and verified/);
 });

@@ -27,6 +27,7 @@ import { parsePress } from "../../src/integrations/slack/render/controls.ts";
 import { openStore } from "../../src/store/open.ts";
 import { type RunningBot, untilIdle } from "./idle.ts";
 import { isDefaultSuite, JumpClock } from "./jump-clock.ts";
+import { privateChannels } from "./private-channels.ts";
 import { settledDemo } from "./settled-demo.ts";
 import { slackClock } from "./slack-clock.ts";
 import { storeIn, trackWork } from "./work-in-flight.ts";
@@ -136,7 +137,9 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
   const text = demoConfig(directory, [{ name: "production", environment: "production", kubeconfig, context }]);
   writeFileSync(configFile, options.config?.(text) ?? text);
   trackWork();
-  const slack = answersOnly(await startLocalSlack({ port: 0, limits: "off", clock: slackClock, ...options.slack }));
+  const slack = answersOnly(
+    await startLocalSlack({ port: 0, limits: "off", clock: slackClock, channels: privateChannels, ...options.slack }),
+  );
   // A bot on PostgreSQL takes its time from there.
   const byDefault = isDefaultSuite && (options.databaseUrl ?? null) === null ? { clock: new JumpClock() } : {};
   let clock: Clock = systemClock;

@@ -2,7 +2,7 @@
 
 import { isHarmlessEvent } from "../../audit/sentences/harmless.ts";
 import { hasHarmlessChanges, hasHarmlessOutcome } from "../../changes/harmless.ts";
-import type { RequestId } from "../../core/ids.ts";
+import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import { lruCache } from "../../core/lru-cache.ts";
 import type { Attachment, Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
@@ -90,7 +90,7 @@ async function publicMessage(deps: Deps, row: OutboxRow, facts: RequestFacts): P
   if (incident !== null)
     return row.message.summary.includes(belongsTo(id, incident.id)) ? row.message : idOnly(id, incident.id);
 
-  const summary = summarize(request, row);
+  const summary = summarize(request, row, await findHarmlessParts(deps, request));
   if (summary !== null || row.message.attachments.some(isTextFile)) await moveDiffToForm(deps, row, id);
   if (summary !== null) {
     await copyWithheld(deps, row, { request, facts });
@@ -102,10 +102,20 @@ async function publicMessage(deps: Deps, row: OutboxRow, facts: RequestFacts): P
   return { ...message, attachments: row.message.attachments.filter((file) => !isTextFile(file)) };
 }
 
+type HarmlessParts = Readonly<Record<"outcome" | "changes", boolean>>;
+
+/** A verdict has the titles and undos of the other requests that it suspects. */
+async function findHarmlessParts({ store }: Deps, { plan, afterChange }: Request): Promise<HarmlessParts> {
+  const ids = (afterChange?.verdict?.suspects ?? []).flatMap(({ key }) => parseRequestId(key) ?? []);
+  const suspects = await Promise.all(ids.map((id) => store.requests.get(id)));
+  const outcome =
+    hasHarmlessOutcome(plan) && suspects.every((other) => other !== null && hasHarmlessOutcome(other.plan));
+  return { outcome, changes: outcome && hasHarmlessChanges(plan) };
+}
+
 /** Returns null if the message is harmless. */
-function summarize(request: Request, row: OutboxRow): Message | null {
-  const { plan } = request;
-  if (row.key === cardKey(request)) return hasHarmlessChanges(plan) ? null : summaryCard(request, row.message);
+function summarize(request: Request, row: OutboxRow, isHarmless: HarmlessParts): Message | null {
+  if (row.key === cardKey(request)) return isHarmless.changes ? null : summaryCard(request, row.message);
   // The plan of an earlier version is not stored, so it can't be checked.
   if (requestOfCard(row.key) !== null) return replacedSummaryCard(request);
 
@@ -115,7 +125,7 @@ function summarize(request: Request, row: OutboxRow): Message | null {
 
   // A card that follows its incident, and the notice of break-glass, show the changes too.
   const showsChanges = /(?:^|:)(?:card|break-glass:used):/.test(row.key);
-  return (showsChanges ? hasHarmlessChanges(plan) : hasHarmlessOutcome(plan)) ? null : summaryNotice(request, row);
+  return isHarmless[showsChanges ? "changes" : "outcome"] ? null : summaryNotice(request, row);
 }
 
 /** A finding and a workload's health were checked against the channel's members, but anybody reads a public channel. */

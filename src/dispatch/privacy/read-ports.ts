@@ -1,6 +1,8 @@
 // Wraps the ports of a read to hide private requests from its readers, so that no verb needs to know of privacy.
+import { publicTitle } from "../../changes/harmless.ts";
 import type { Message } from "../../core/messages/message.ts";
 import type { Ports } from "../../core/ports/index.ts";
+import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import type { Feature } from "../feature.ts";
 import type { Visibility } from "./visibility.ts";
@@ -19,7 +21,8 @@ export function readPorts(
   ports: Ports,
   { visibility, left }: { readonly visibility: Visibility; readonly left: Set<string> },
 ): Ports {
-  const { requests, breakGlass, audit } = ports;
+  const { breakGlass, audit } = ports;
+  const requests = visibility.isShared ? withPublicTitles(ports.requests) : ports.requests;
   const ownId = ({ id }: { readonly id: string }) => id;
   const requestId = ({ request }: { readonly request: string }) => request;
   const filterHidden = async <T>(
@@ -62,6 +65,19 @@ export function readPorts(
       search: (question) => audit.search({ ...question, shown: (all) => visibility.records(all) }),
       exportCsv: (question) => audit.exportCsv({ ...question, shown: (all) => visibility.records(all) }),
     },
+  };
+}
+
+/** A title can hold a ConfigMap's value, and a shared answer may go to a public channel. */
+function withPublicTitles(requests: Ports["requests"]): Ports["requests"] {
+  const retitle = (request: Request): Request => {
+    const title = publicTitle(request.plan);
+    return title === request.plan.title ? request : { ...request, plan: { ...request.plan, title } };
+  };
+  return {
+    ...requests,
+    get: (id) => requests.get(id).then((found) => found && retitle(found)),
+    list: async (filter) => (await requests.list(filter)).map(retitle),
   };
 }
 

@@ -22,6 +22,11 @@ export class Visibility {
     this.#reader = reader.person.runsAs === undefined ? reader : { ...reader, isShared: true };
   }
 
+  /** The answer goes to a whole channel. */
+  get isShared(): boolean {
+    return this.#reader.isShared === true;
+  }
+
   /** Returns the requests that the answer must not show, each with its incident. */
   async hidden(ids: readonly string[]): Promise<ReadonlyMap<string, string>> {
     const hidden = new Map<string, string>();

@@ -74,9 +74,9 @@ function formatNews(request: Request, key: string): string {
 }
 
 /** Every member's Slack gets a button's value, though it is not drawn. So that may name only the request or its run. */
-function harmlessButtons({ id, plan }: Request, { parts }: Message): readonly Part[] {
+function harmlessButtons({ id }: Request, { parts }: Message): readonly Part[] {
   const namesOnlyRequest = new RegExp(`^(?:[a-z-]+ ){0,2}${id}(?:[-: ]\\d+)*(?: --dry-run)?$`);
-  const isHarmless = ({ value }: Button): boolean => hasHarmlessOutcome(plan) || namesOnlyRequest.test(value);
+  const isHarmless = ({ value }: Button): boolean => namesOnlyRequest.test(value);
   return keepButtons(
     parts.filter((part) => part.kind === "buttons"),
     isHarmless,

@@ -1,8 +1,8 @@
 // Copies a request's messages into the direct messages of those who can't read them in their channel.
 
-import type { RequestId } from "../../core/ids.ts";
 import { diffAttachment } from "../../changes/render/request.ts";
 import { withTimeout } from "../../core/async/timeout.ts";
+import type { RequestId } from "../../core/ids.ts";
 import { mentionedUsers } from "../../core/messages/mentions.ts";
 import type { Button, Message, Part } from "../../core/messages/message.ts";
 import { keepButtons } from "../../core/messages/pieces.ts";
@@ -64,7 +64,11 @@ async function findRecipients(deps: Deps, row: OutboxRow, facts: RequestFacts): 
 }
 
 /** Sends the whole message to those whom it concerns, since its public channel gets only a summary. */
-export async function copyWithheld(deps: Deps, row: OutboxRow, { request, facts }: Omit<Copies, "userIds">): Promise<void> {
+export async function copyWithheld(
+  deps: Deps,
+  row: OutboxRow,
+  { request, facts }: Omit<Copies, "userIds">,
+): Promise<void> {
   const [kind = ""] = row.key.split(":");
   // The summary of these says all that their readers need.
   if (["ask", "announce", "break-glass"].includes(kind)) return;

@@ -73,7 +73,7 @@ describe("slack payloads", () => {
     const message = objOf(payload.event);
     assert.deepEqual(
       [message.ts, message.channel, message.channel_type, message.user, message.team],
-      [said.ts, "C0PAYMENT", "channel", ANA, "T0LOCAL01"],
+      [said.ts, "C0PAYMENT", "group", ANA, "T0LOCAL01"],
     );
     assert.ok(textOf(message.client_msg_id) !== "");
     const parts = objsOf(objsOf(message.blocks)[0]?.elements).map((part) => part.type);

@@ -1,4 +1,5 @@
 // A company that has a cluster, a Slack workspace and an admin with a shell. The bot has only the rights that the admin installs.
+
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { symlinkSync, writeFileSync } from "node:fs";
@@ -12,6 +13,7 @@ import { until } from "../../cluster/until.ts";
 import { commandsUnder } from "../../docs/shell-commands.ts";
 import { temporaryDirectory } from "../../store/samples.ts";
 import { installedPackage } from "../../support/installed.ts";
+import { privateChannels } from "../../support/private-channels.ts";
 import { openChat } from "../chat.ts";
 import { busyboxLayer, layerOf, pushImage, registry } from "../images.ts";
 import { nodeAddress, relayToLoopback } from "../network.ts";
@@ -22,7 +24,13 @@ export const initFlags = `--runs-on cluster --image ${registry}/countersign --na
 
 export async function startCompany(t: TestContext, slackOptions: Partial<LocalSlackOptions> = {}) {
   const cluster = await startTestCluster();
-  const slack = await startLocalSlack({ port: 0, limits: "off", host: nodeAddress, ...slackOptions });
+  const slack = await startLocalSlack({
+    port: 0,
+    limits: "off",
+    host: nodeAddress,
+    channels: privateChannels,
+    ...slackOptions,
+  });
   const port = Number(new URL(slack.apiUrl).port);
   const relay = await relayToLoopback(nodeAddress, port, port);
   const [cwd, bin] = [temporaryDirectory(t), temporaryDirectory(t)];

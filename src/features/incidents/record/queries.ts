@@ -42,9 +42,10 @@ export function noteQuery(
   const formatCommand = (line: Parsed | Refusal) =>
     isRefusal(line) ? null : commandText(line.action, line.typed, { place: line });
   const command = formatCommand(parsed);
+  const isQuoted = !isPersonal && answer.shownPlan !== "other";
   const entry: NewTimelineEntry = {
     kind: "query",
-    text: typedLine(`${person.name} ran “${command}”${isPersonal ? "." : `: ${answer.summary}`}`, 400),
+    text: typedLine(`${person.name} ran “${command}”${isQuoted ? `: ${answer.summary}` : "."}`, 400),
     ...(sourceMessage === undefined ? {} : { message: { channelId: sourceMessage.channelId, ts: sourceMessage.ts } }),
   };
   // Why? under an alert runs the checklist's diagnosis too.
