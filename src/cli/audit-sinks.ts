@@ -22,7 +22,7 @@ export function openSink(to: string, caFile: string | undefined, env: NodeJS.Pro
       return s3Sink({ bucket: url.hostname, prefix: sinkPrefix(to) }, ca, env);
     case "syslog+tls:":
     case "syslog+tcp:":
-      return syslogSink(url, ca);
+      return syslogSink(url, ca, env);
     case "otlp+https:":
       return otlpSink(url, ca, env);
     default:

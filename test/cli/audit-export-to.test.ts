@@ -1,6 +1,6 @@
 // Tests exporting new audit records to S3 with signed requests, syslog over TLS and an OTLP collector.
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
@@ -16,6 +16,7 @@ import { prunedLineAt } from "../audit/pruned-logs.ts";
 import { issue, newAuthority, validAround } from "../cluster/certificates.ts";
 import { startFakeClouds } from "../support/fake-clouds.ts";
 import { startS3 } from "../support/fake-s3.ts";
+import { logWithLongEntries } from "./long-entries.ts";
 
 function logOf(count: number, start = Date.UTC(2026, 0, 1)): readonly string[] {
   const lines: string[] = [];
@@ -257,8 +258,32 @@ async function startSyslog(t: TestContext, resets = 0) {
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => server.close());
-  return { to: `syslog+tcp://127.0.0.1:${portOf(server)}`, count: () => messagesIn(Buffer.concat(chunks)).length };
+  const messages = () => messagesIn(Buffer.concat(chunks));
+  return { to: `syslog+tcp://127.0.0.1:${portOf(server)}`, messages, count: () => messages().length };
 }
+
+for (const [maxBytes, env] of [
+  [2_048, {}],
+  [8_096, { COUNTERSIGN_SYSLOG_MAX_BYTES: "8096" }],
+] as const)
+  test(`no syslog message has more than ${maxBytes} bytes, and the parts of a longer entry give its line`, async (t) => {
+    const { ca, send } = bed(t);
+    writeFileSync(ca, "");
+    const [{ to, messages }, log] = [await startSyslog(t), logWithLongEntries()];
+    await send(to, log, env);
+    const longest = Math.max(...messages().map((message) => Buffer.byteLength(message)));
+    assert.ok(longest <= maxBytes && longest > maxBytes - 20, String(longest));
+
+    const bodies = messages().map((message) => message.slice(message.indexOf("\uFEFF") + 1));
+    for (const [seq, line] of log.entries()) {
+      if (bodies.includes(line)) continue;
+      const parts = bodies.filter((body) => body.startsWith(`{"seq":${seq},"part"`)).map((body) => JSON.parse(body));
+      assert.equal(parts.map(({ text }) => text).join(""), line);
+      for (const [index, part] of parts.entries())
+        assert.partialDeepStrictEqual(part, { part: index + 1, parts: parts.length, sha256: hash("sha256", line) });
+    }
+    await assert.rejects(send(to, log, { COUNTERSIGN_SYSLOG_MAX_BYTES: "8k" }), /“8k”.*in bytes/);
+  });
 
 test("what a syslog server broke off is sent again", async (t) => {
   const { ca, send } = bed(t);

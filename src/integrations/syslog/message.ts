@@ -1,6 +1,7 @@
 // Formats audit records as syslog messages (RFC 5424).
 // Messages are framed by octet counting (RFC 6587, 3.4.1; RFC 5425, 4.3).
 import type { AuditRecord } from "../../core/records/audit.ts";
+import { splitLine } from "./parts.ts";
 
 /** RFC 5424, 6.2.1: 13 is "log audit". */
 const facility = 13;
@@ -14,7 +15,14 @@ export function prunedMessage(seq: number, line: string, sender: { readonly host
   return `<${facility * 8 + severities.ok}>1 - ${syslogHostname(sender)} countersign - pruned [${dataId} seq="${seq}"] \uFEFF${line}`;
 }
 
-export function syslogMessage(record: AuditRecord, line: string, sender: { readonly host: string }): string {
+interface Sender {
+  readonly host: string;
+  /** The largest message that the server takes whole. It cuts a longer one, and does not say so. */
+  readonly maxBytes: number;
+}
+
+/** Returns one message, or several if the line is too long for one. */
+export function syslogMessages(record: AuditRecord, line: string, sender: Sender): readonly string[] {
   const { seq, at, code, outcome, request } = record;
   const priority = facility * 8 + severities[outcome];
   const params: readonly (readonly [string, string])[] = [
@@ -24,7 +32,8 @@ export function syslogMessage(record: AuditRecord, line: string, sender: { reado
   ];
   const data = params.map(([name, value]) => `${name}="${value.replace(/["\\\]]/g, "\\$&")}"`).join(" ");
   // The byte-order mark declares that the rest is UTF-8 (6.4).
-  return `<${priority}>1 ${new Date(at).toISOString()} ${syslogHostname(sender)} countersign - ${code.slice(0, 32)} [${dataId} ${data}] \uFEFF${line}`;
+  const header = `<${priority}>1 ${new Date(at).toISOString()} ${syslogHostname(sender)} countersign - ${code.slice(0, 32)} [${dataId} ${data}] \uFEFF`;
+  return splitLine(seq, line, sender.maxBytes - Buffer.byteLength(header)).map((text) => header + text);
 }
 
 function syslogHostname({ host }: { readonly host: string }): string {
