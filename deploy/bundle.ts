@@ -38,6 +38,7 @@ export const workers: readonly Entry[] = [
   "integrations/ical",
   "integrations/jq",
   "app/operations",
+  "cli/backup",
   "integrations/pictures",
 ].map((folder) => ({
   in: `src/${folder}/worker.ts`,

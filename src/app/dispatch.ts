@@ -76,7 +76,7 @@ import { actionPorts } from "./ports.ts";
 export interface Dispatch {
   readonly surface: Surface;
   /** One handler per kind of job. Each reads from the store whether there is still something to do. */
-  readonly jobs: Omit<JobHandlers, "prune">;
+  readonly jobs: Omit<JobHandlers, "prune" | "backup">;
   /** Reports what a due execution is queued behind. */
   waits(job: Job, behind: JobWaitReason): Promise<void>;
   /** Call this after a message reached Slack. Voting begins once a card is completely posted. */

@@ -4,6 +4,7 @@ import { isConfigErrors } from "../config/load.ts";
 import type { Jobs } from "../core/ports/jobs.ts";
 import { resetAfterRestore } from "../dispatch/restore/reset.ts";
 import { openAuditLog, recordStart } from "./audit-log.ts";
+import { scheduleBackups } from "./backups/job.ts";
 import type { AppContext } from "./base.ts";
 import type { Bot, BotOptions } from "./bot.ts";
 import { makeClosing } from "./closing.ts";
@@ -94,6 +95,7 @@ async function startServices(base: AppContext, components: StartupComponents): P
 
   const pruning = await startPruning(base, components, settings);
   if (!isReadOnly(base)) keepErasingPlans(base, record.store);
+  if (!isReadOnly(base)) await scheduleBackups(base, record.store);
   if (!isReadOnly(base)) await settings.configureFeatures();
   const { pace, joins } = options;
   // The workers start after the port has opened, but stop after it: they send the answers to the last commands.

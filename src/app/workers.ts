@@ -1,5 +1,6 @@
 // Starts the background workers: the outbox sender, the job runner, and the ends of grants that need no store.
 
+import type { Checkpointer } from "../audit/checkpointer.ts";
 import type { Jobs } from "../core/ports/jobs.ts";
 import { deliveryMessage } from "../dispatch/output/deliver.ts";
 import { channelFilter } from "../dispatch/privacy/public-channels.ts";
@@ -11,6 +12,7 @@ import type { Pace } from "../integrations/slack/outbox/pace.ts";
 import { startOutbox } from "../integrations/slack/outbox/run.ts";
 import type { OutboxStore } from "../integrations/slack/outbox/sender.ts";
 import type { QueueSource } from "../jobs/queue.ts";
+import { backupJob } from "./backups/job.ts";
 import type { AppContext } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { startJobs } from "./jobs.ts";
@@ -24,6 +26,7 @@ import { isReadOnly } from "./read-only-run.ts";
 export function startWorkers(
   base: AppContext,
   opened: OpenedComponents & {
+    readonly checkpointer: Checkpointer;
     readonly dispatch: Dispatch;
     readonly operations: Operations;
     readonly queue: QueueSource | null;
@@ -32,7 +35,7 @@ export function startWorkers(
     readonly joins: boolean | undefined;
   },
 ): Jobs {
-  const { record, workspace, dispatch, operations, queue, pruning, pace, joins } = opened;
+  const { record, checkpointer, workspace, dispatch, operations, queue, pruning, pace, joins } = opened;
   const { clock, log, closing, notifier, database } = base;
   const { store } = record;
   const needsNoLease = database === null || isReadOnly(base);
@@ -71,7 +74,8 @@ export function startWorkers(
     notifier.listen(({ messages = [], loss }) => (loss === undefined ? outbox.told(messages) : outbox.forget()));
   }
   startEndingGrants(base, dispatch);
-  const allHandlers = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job };
+  const backup = backupJob(base, { store, checkpointer, adminChannel: workspace.adminChannel });
+  const allHandlers = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job, backup };
   const handlers = withRestoreHold(allHandlers, record.restores, clock);
   return startJobs(base, { store, handlers, waits: dispatch.waits, queue, isAlone: database === null });
 }

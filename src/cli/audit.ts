@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { findBot, type RunningBot } from "../app/server/control-client.ts";
-import { checkRightStore, formatStoreMoved } from "../app/store-check.ts";
+import { formatStoreMoved } from "../app/store-check.ts";
 import { auditCommand } from "../audit/cli.ts";
 import type { AuditCliDefaults } from "../audit/cli-inputs.ts";
 import { splitLines } from "../audit/files.ts";
@@ -14,9 +14,10 @@ import { parseOptions } from "../core/text/cli-options.ts";
 import { webAuthn } from "../integrations/webauthn/verify.ts";
 import { findMoveTarget } from "../store/moved.ts";
 import { hasStore, isInUse, isSnapshot, storedLines } from "../store/offline.ts";
-import { hasLog, storedHeadOn, storedLinesOn } from "../store/postgres/offline.ts";
+import { hasLog, storedLinesOn } from "../store/postgres/offline.ts";
 import { takeOption, UsageError } from "./args.ts";
 import { exportToSink } from "./audit-export-to.ts";
+import { checkStore } from "./check-store.ts";
 import type { CliRun } from "./commands.ts";
 import { type NamedDatabase, namedDatabase } from "./database.ts";
 import { configFile, readConfig } from "./settings.ts";
@@ -161,11 +162,3 @@ async function* readLines(
  * If the history is in another store, says where and what to do. Returns null if this is the right store or there is
  * none.
  */
-export function checkStore(
-  config: Pick<Config, "dataDirectory" | "database">,
-  database: NamedDatabase | null,
-): Promise<string | null> {
-  if (database === null) return checkRightStore({ config, database });
-  const { where } = database.settings.address;
-  return checkRightStore({ config, database: { where, head: () => storedHeadOn(database) } });
-}

@@ -19,6 +19,7 @@ import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
 import { askClusterUsers } from "./init/access.ts";
 import { addKinds } from "./init/add-kinds.ts";
 import { addAlerts, tokenFileName } from "./init/alerts.ts";
+import { askBackupDirectory, backupsFolderName, keysFileName, saveKeysSteps } from "./init/backups.ts";
 import { homeCluster } from "./init/cluster-setup.ts";
 import { addCluster } from "./init/clusters.ts";
 import { addDatabase } from "./init/database.ts";
@@ -54,7 +55,7 @@ import { runbookFilesBeside } from "./runbook-directory.ts";
 import { configFile, readConfig } from "./settings.ts";
 
 const answerFlags = [
-  ...["add", "runs-on", "image", "namespace", "installation", "storage-class"],
+  ...["add", "runs-on", "image", "namespace", "installation", "storage-class", "backup-directory"],
   ...["policy", "engineers", "approvers", "approvals-channel", "audit-channel"],
   ...["jobs", "cluster-users", "clusters", "kinds", "namespaces"],
   ...["context", "name", "environment", "with", "prometheus-url", "alertmanager-url", "loki-url"],
@@ -195,6 +196,7 @@ async function setUp(run: InitRun): Promise<() => Promise<void>> {
   const checkpoints =
     draft.values === null ? absolutePath("countersign-checkpoints") : "/var/lib/countersign-checkpoints";
   config.set(["audit"], { checkpoints });
+  await askBackupDirectory(run);
   addBaseRules(draft, approvals);
   do await addCluster(run, approvals);
   while (await questions.confirm("Add another cluster?", false));
@@ -261,7 +263,15 @@ function outputFiles(draft: Draft, config: Config): readonly OutputFile[] {
   const { cases, values, podKubeconfig, secrets } = draft;
   const envFile = envFileBeside(draft.config.file);
   const gitignore = pathBesideConfig(draft, ".gitignore");
-  const ignored = [envFileName, podKubeconfigName, tokenFileName, ".countersign/", "countersign-checkpoints/"];
+  const ignored = [
+    envFileName,
+    podKubeconfigName,
+    tokenFileName,
+    keysFileName,
+    ".countersign/",
+    "countersign-checkpoints/",
+    `${backupsFolderName}/`,
+  ];
   if (secrets.size > 0 && readText(gitignore)?.includes(envFileName) === false)
     draft.manualSteps.push(`Keep the secrets out of Git. Add to ${gitignore}: ${ignored.join(" ")}`);
   const envText = withVariables(readText(envFile) ?? "", secrets);
@@ -320,7 +330,7 @@ async function finish(questions: Questions, written: InitResult, env: NodeJS.Pro
   const login = `From then on everybody must sign in once, in Slack: ${written.config.command} login`;
   const steps = draft.addsSignIn
     ? [...fix, ...draft.manualSteps, ...start, first, ...rbac, login]
-    : [...fix, ...rbac, ...start, ...draft.manualSteps, first];
+    : [...fix, ...rbac, ...start, ...saveKeysSteps(draft, env), ...draft.manualSteps, first];
   questions.print(`\nNext:\n${steps.map((step, index) => `${index + 1}. ${step.replaceAll("\n", "\n ")}`).join("\n")}`);
   return failed === 0 ? 0 : 1;
 }

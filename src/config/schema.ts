@@ -10,6 +10,7 @@ import { accounts } from "./sections/accounts.ts";
 import { afterChange } from "./sections/after-change.ts";
 import { agents } from "./sections/agents.ts";
 import { need } from "./sections/approvals.ts";
+import { backup } from "./sections/backup.ts";
 import { breakGlass } from "./sections/break-glass.ts";
 import { channels } from "./sections/channels.ts";
 import { clusters } from "./sections/clusters.ts";
@@ -79,6 +80,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   audit: s.object("The audit log.", ["checkpoints"], {
     checkpoints: s.file("A directory outside the data directory, for every signed checkpoint."),
   }),
+  backup,
   retention,
   recordings,
   limits,

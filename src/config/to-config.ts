@@ -59,6 +59,7 @@ export function toConfig(file: JsonObject, extraSections: readonly Section[] = [
     dataDirectory,
     channels,
     audit,
+    ...(parsed.backup && { backup: parsed.backup }),
     http,
     limits,
     afterChange: parsed.afterChange,

@@ -41,6 +41,7 @@ const poolOfKind: Readonly<Record<JobKind, JobPool>> = {
   incident: "people",
   "check-alerts": "people",
   prune: "people",
+  backup: "people",
   "erase-output": "people",
   "erase-manifest": "people",
   "erase-saved-rows": "people",

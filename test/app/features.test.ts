@@ -54,7 +54,7 @@ test("each kind of job has exactly one handler: the kernel's, or one feature's",
   const { jobs } = await dispatchWith(t, []);
   const withoutHandler = [];
   // The composition adds the handler of `prune`.
-  for (const kind of allJobKinds.filter((one) => one !== "prune"))
+  for (const kind of allJobKinds.filter((one) => one !== "prune" && one !== "backup"))
     await jobs[kind](job(kind), signal).catch((error) => {
       if (error.message === `no feature handles “${kind}” jobs`) withoutHandler.push(kind);
     });

@@ -106,7 +106,7 @@ test("init with two clusters behind one address", async (t) => {
       const out = await shell(`${init} ${flags}`);
       await shell(
         commandsIn(out)
-          .filter((one) => one !== "countersign start")
+          .filter((one) => one !== "countersign start" && !one.includes("backup --keys"))
           .join("\n"),
       );
       return out;

@@ -124,6 +124,7 @@ test("from an empty folder, by init in a terminal, to a rollback that two people
   await init.waitFor("Pick at least 3 approvers");
   await init.answer("Who approves?", down, down, down, enter);
   await init.answer("Ana Ortiz", down, tab, down, tab, "Finn", tab, enter);
+  await init.answer("Where do the daily backups go?", enter);
   await init.answer("Which cluster should the bot work on?", down, enter);
   await init.answer("What do people call this cluster", "production", enter);
   await init.answer("Is it production?", enter);
@@ -141,10 +142,13 @@ test("from an empty folder, by init in a terminal, to a rollback that two people
   assert.equal(await init.exitCode, 0, init.screen());
   assert.match(
     init.screen(),
-    / 0 failed\n\nNext:\n1\. Start the bot:\n +countersign start\n2\. .*reaper.*\n3\. In Slack, type: \/ops status\n/,
+    / 0 failed\n\nNext:\n1\. Start the bot:\n +countersign start\n2\. .*save its keys.*\n +countersign backup --keys countersign-keys\.json\n3\. .*reaper.*\n4\. In Slack, type: \/ops status\n/,
   );
-  // Only the chart pins the store.
-  assert.deepEqual(init.screen().match(/^(warn|skip) .*?:/gm), ["warn  choice of the store:"]);
+  // Only the chart pins the store, and the test has one disk.
+  assert.deepEqual(init.screen().match(/^(warn|skip) .*?:/gm), [
+    "warn  choice of the store:",
+    "warn  disk of the backups:",
+  ]);
   assert.match(readFileSync(join(shell.cwd, "rbac-production.yaml"), "utf8"), /can allow: apply, .*delete, grant/);
   assert.ok(!init.screen().includes(slack.botToken));
 

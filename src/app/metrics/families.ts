@@ -86,6 +86,10 @@ export const families = {
   },
   countersign_audit_checkpoint_records: { kind: "gauge", help: "Entries that the newest checkpoint covers." },
   countersign_audit_sealed: { kind: "gauge", help: "1 while all changes are refused because of the log." },
+  countersign_backup_timestamp_seconds: {
+    kind: "gauge",
+    help: "When the last good scheduled backup was taken, as Unix time; 0 before the first.",
+  },
   countersign_slack_sockets: { kind: "gauge", help: "Open sockets to Slack, two as a rule; 0 in HTTP mode." },
   countersign_slack_app_sockets: {
     kind: "gauge",

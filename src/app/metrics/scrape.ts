@@ -4,12 +4,13 @@ import type { Clock } from "../../core/ports/clock.ts";
 import { componentName, type Health } from "../../core/ports/health.ts";
 import { type Store, unlimited } from "../../core/ports/store.ts";
 import { openStates } from "../../core/records/request-states.ts";
+import { parseBackupState } from "../backups/state.ts";
 import type { FamilyName } from "./families.ts";
 import type { Metrics } from "./registry.ts";
 
 export interface Sources {
   readonly clock: Clock;
-  readonly store: Pick<Store, "requests" | "shells" | "outbox" | "audit">;
+  readonly store: Pick<Store, "requests" | "shells" | "outbox" | "audit" | "settings">;
   readonly jobs: () => Promise<{
     readonly all: number;
     readonly due: number;
@@ -73,7 +74,11 @@ const jobGauges = [
 ] as const satisfies FamilyName[];
 const messageGauges = ["countersign_outbox_messages", "countersign_outbox_oldest_seconds"] as const;
 const diskGauges = ["countersign_disk_free_bytes", "countersign_disk_free_files"] as const;
-const recordGauges = ["countersign_audit_records", "countersign_audit_head_age_seconds"] as const;
+const recordGauges = [
+  "countersign_audit_records",
+  "countersign_audit_head_age_seconds",
+  "countersign_backup_timestamp_seconds",
+] as const;
 
 function scrapeConnections(metrics: Metrics, sources: Sources, age: AgeInSeconds): void {
   metrics.set("countersign_slack_sockets", sources.sockets().length);
@@ -126,6 +131,8 @@ async function scrapeAuditLog(metrics: Metrics, { store }: Sources, age: AgeInSe
   const head = await store.audit.head();
   metrics.set("countersign_audit_records", head === null ? 0 : head.seq + 1);
   metrics.set("countersign_audit_head_age_seconds", age(head?.at ?? null));
+  const { lastAt } = parseBackupState(await store.settings.get("backups"));
+  metrics.set("countersign_backup_timestamp_seconds", lastAt / 1_000);
 }
 
 async function scrapeDisks(metrics: Metrics, { freeSpace }: Sources): Promise<void> {

@@ -8,7 +8,7 @@ import { parseOptions } from "../../core/text/cli-options.ts";
 import { hasStore, isInUse } from "../../store/offline.ts";
 import { hasLog } from "../../store/postgres/offline.ts";
 import { UsageError } from "../args.ts";
-import { checkStore } from "../audit.ts";
+import { checkStore } from "../check-store.ts";
 import type { CliRun } from "../commands.ts";
 import { namedDatabase } from "../database.ts";
 import { isRootInForeignDirectory } from "../foreign-directory.ts";

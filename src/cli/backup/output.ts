@@ -7,6 +7,7 @@ import { flushToDisk } from "../../core/files/flush.ts";
 import { BackupRefused } from "../../store/backup/format.ts";
 import { readBackup } from "../../store/backup/read.ts";
 import type { CheckedBackup } from "./check.ts";
+import { backupName, listBackups } from "./directory.ts";
 import type { WriteBytes } from "./take.ts";
 
 type TakeBackup = (write: WriteBytes) => Promise<CheckedBackup>;
@@ -53,28 +54,17 @@ async function mayReplace(file: string): Promise<boolean> {
 
 export async function writeBackupToDirectory(directory: string, take: TakeBackup): Promise<WrittenBackup> {
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  return writeViaDraft(directory, take, (checked) => {
-    const time = new Date(checked.header.takenAt).toISOString().replaceAll(":", "-");
-    return join(directory, `countersign-${time}${fileSuffix(checked)}`);
-  });
+  return writeViaDraft(directory, take, ({ header, logId }) => join(directory, backupName(header.takenAt, logId)));
 }
-
-const fileSuffix = ({ logId }: CheckedBackup): string => `-${logId.slice(0, 8)}.backup`;
 
 /**
  * Deletes the oldest backups of the same log, and returns them. A bot that started over on a lost volume has another
  * log, so it never deletes the backups that are needed then.
  */
 export async function deleteOldBackups({ checked, file }: WrittenBackup, keep: number): Promise<readonly string[]> {
-  const directory = dirname(file);
-  const others = (await readdir(directory))
-    .filter((name) => /^countersign-[0-9T.-]+Z-/.test(name) && name.endsWith(fileSuffix(checked)))
-    .map((name) => join(directory, name))
-    .filter((other) => other !== file);
-  const old = others
-    .sort()
-    .reverse()
-    .slice(keep - 1);
+  const backups = await listBackups(dirname(file), checked.logId);
+  const others = backups.map((backup) => backup.file).filter((other) => other !== file);
+  const old = others.slice(keep - 1);
   for (const other of old) await rm(other, { force: true });
   return old;
 }

@@ -14,7 +14,7 @@ import { type Snapshot, withSnapshot } from "../../store/backup/snapshot.ts";
 import { storedHead } from "../../store/offline.ts";
 import { storedHeadOn } from "../../store/postgres/offline.ts";
 import { withSnapshotOn } from "../../store/postgres/snapshot.ts";
-import { checkStore } from "../audit.ts";
+import { checkStore } from "../check-store.ts";
 import type { NamedDatabase } from "../database.ts";
 import { BackupCheck, type CheckedBackup } from "./check.ts";
 import { checkpointCursor, claimedSize } from "./checkpoints.ts";
@@ -37,7 +37,7 @@ const unverifiedLogError = (why: string): BackupRefused =>
     `For the details: countersign audit verify. After a restore, accept it first: ${acceptCommand("")}`,
   );
 
-export async function takeBackup(installation: Installation, write: WriteBytes): Promise<CheckedBackup> {
+export async function takeBackup(installation: Installation, write: WriteBytes, now?: number): Promise<CheckedBackup> {
   const { config, database } = installation;
   await requireStore(installation);
   const key = await readPublicKey(config.dataDirectory);
@@ -47,7 +47,7 @@ export async function takeBackup(installation: Installation, write: WriteBytes):
   const checkpointBefore = await checkpoints.latest();
   const work = async (snapshot: Snapshot): Promise<CheckedBackup> => {
     const { size: entries, hash: head } = snapshot.head;
-    const takenAt = systemClock.now();
+    const takenAt = now ?? systemClock.now();
     const checkpointAfter = await checkpoints.latest();
     const checkpoint =
       checkpointAfter !== null && claimedSize(checkpointAfter) <= entries ? checkpointAfter : checkpointBefore;

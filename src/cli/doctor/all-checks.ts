@@ -3,6 +3,7 @@ import { checkAgentTokens } from "./agent-tokens.ts";
 import { checkAppKinds } from "./app-kinds.ts";
 import { checkArchive } from "./archive.ts";
 import { checkAuditLog } from "./audit-log.ts";
+import { checkBackups } from "./backups.ts";
 import { checkCallers } from "./callers.ts";
 import { checkChanges } from "./changes.ts";
 import { checkChannels } from "./channels.ts";
@@ -97,6 +98,7 @@ export const checks: readonly (readonly [what: string, check: Check, ...parts: D
   ["keys", checkKeys, "store"],
   ["queue", checkQueue, "store"],
   ["checkpoints", checkCheckpoints, "directories"],
+  ["backups", checkBackups, "directories", "store"],
   ["archive", checkArchive, "directories"],
   ["audit log", checkAuditLog, "store"],
   ["Argo CD hubs", checkDestinations, "clusters"],

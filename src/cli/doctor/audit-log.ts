@@ -7,7 +7,8 @@ import { acceptCommand } from "../../core/files/accept-command.ts";
 import { webAuthn } from "../../integrations/webauthn/verify.ts";
 import { hasStore } from "../../store/offline.ts";
 import { hasLog } from "../../store/postgres/offline.ts";
-import { checkStore, readStoredAuditLines } from "../audit.ts";
+import { readStoredAuditLines } from "../audit.ts";
+import { checkStore } from "../check-store.ts";
 import type { NamedDatabase } from "../database.ts";
 import { type Check, fail, ok, warn } from "./finding.ts";
 

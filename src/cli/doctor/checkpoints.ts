@@ -1,6 +1,6 @@
 // Checks that the checkpoint directory is writable and separate from the data directory.
-import { existsSync, realpathSync, statSync } from "node:fs";
-import { dirname, relative, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { isInside, isSameFileSystem, nearestExisting, resolveLinks } from "../../core/files/paths.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 import { isWritable } from "./store.ts";
 
@@ -9,8 +9,7 @@ const topic = "checkpoint directory";
 export const checkCheckpoints: Check = async ({ config }) => {
   const checkpoints = resolveLinks(config.audit.checkpoints);
   const data = resolveLinks(config.dataDirectory);
-  const relativePath = relative(data, checkpoints);
-  if (relativePath === "" || (!relativePath.startsWith("..") && !relativePath.startsWith("/")))
+  if (isInside(checkpoints, data))
     return [
       fail(
         topic,
@@ -31,24 +30,11 @@ export const checkCheckpoints: Check = async ({ config }) => {
 };
 
 function checkSameDisk(data: string, existing: string, checkpoints: string): Finding {
-  if (existsSync(data) && statSync(data).dev === statSync(existing).dev)
+  if (existsSync(data) && isSameFileSystem(data, existing))
     return warn(
       topic,
       `${checkpoints} is on the same file system as the data directory.`,
       "It works, but both are lost with this disk. Better: a mount from another machine.",
     );
   return ok(topic, `${checkpoints} is writable, and outside of the data directory.`);
-}
-
-/** Resolves symbolic links in the part of the path that exists. */
-function resolveLinks(path: string): string {
-  const absolute = resolve(path);
-  const existing = nearestExisting(absolute);
-  return resolve(realpathSync(existing), relative(existing, absolute));
-}
-
-function nearestExisting(path: string): string {
-  let existing = resolve(path);
-  while (!existsSync(existing)) existing = dirname(existing);
-  return existing;
 }

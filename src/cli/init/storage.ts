@@ -11,7 +11,7 @@ const isDefault = (storageClass: Json): boolean =>
     (domain) => textAt(storageClass, "metadata", "annotations", `${domain}/is-default-class`) === "true",
   );
 
-/** The keys of the chart's volumes that depend on the default class. */
+/** The keys of the chart's volumes that depend on the default class. The backups' volume takes the class of these. */
 function volumesWithoutClass({ values }: Draft): readonly string[] {
   const volumes = textAt(values?.json, "database", "secret") === "" ? ["data", "checkpoints"] : ["checkpoints"];
   return volumes.filter((volume) =>
@@ -43,7 +43,7 @@ export function storageSteps(draft: Draft): readonly string[] {
     `${volumes.map((volume) => `${volume}.${key}`).join(" and ")} in ${draft.values?.file}`;
   const fix =
     classes.length === 0
-      ? `Install a CSI driver with a default class. Or make the claims yourself, and set ${formatKeys("existingClaim")}.`
+      ? `Install a CSI driver with a default class. Or make the claims yourself, and set backup.existingClaim, ${formatKeys("existingClaim")}.`
       : `Set ${formatKeys("storageClass")} to one of: ${classes.map(metadataName).join(", ")}.`;
   return [`The cluster has no default StorageClass, so the pod would stay Pending. ${fix}`];
 }

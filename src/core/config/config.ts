@@ -71,6 +71,8 @@ export interface Config {
     /** The checkpoint store: a directory outside the data directory that receives every checkpoint. */
     readonly checkpoints: string;
   };
+  /** Absent: the bot makes backups only if its environment names a directory. */
+  readonly backup?: { readonly directory: string; readonly keep: number };
   /** null: everything is kept for ever. */
   readonly retention: RetentionConfig | null;
   readonly recordings: RecordingsConfig;

@@ -24,6 +24,7 @@ const startupSections = [
   "channels",
   "afterChange",
   "prices",
+  "backup",
   "jobs",
   "http",
   "operations",

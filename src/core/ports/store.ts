@@ -236,6 +236,7 @@ export type SettingName =
   | PlannedSetting
   | "adopted-settings"
   | "announced-outages"
+  | "backups"
   | "channel-ids"
   | "slack-workspace"
   | "cluster-identities"

@@ -34,6 +34,7 @@ export const allJobKinds = [
   "incident",
   "check-alerts",
   "prune",
+  "backup",
   "erase-output",
   "erase-saved-rows",
   "erase-manifest",

@@ -82,7 +82,7 @@ export class Bot {
     const deps = await this.#depsOf(run, guardedStore(store));
     const dispatch = makeDispatch(deps, { credentialsIn: async () => [] });
     await dispatch.start();
-    const handlers = { ...dispatch.jobs, prune: async () => undefined };
+    const handlers = { ...dispatch.jobs, prune: async () => undefined, backup: async () => undefined };
     const { limits } = deps.config.jobs;
     const jobs = startEmbeddedJobs({ ...deps, handlers, waits: dispatch.waits, limits, isAlone: true });
     this.#running = { dispatch, jobs };
