@@ -1,23 +1,22 @@
-// Tests the chart's scheduled backup and its maintenance pod, as the real Helm renders them. test/scenarios/day-two.real.ts runs both.
+// Tests the chart's volume for backups and its maintenance pod, as the real Helm renders them. test/scenarios/day-two.real.ts runs both.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { stringify } from "yaml";
+import { backupSettings } from "../../src/app/backups/settings.ts";
 import { at, type Json, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
 import { hasAnchor } from "../docs/headings.ts";
 import { findPrometheus } from "../integrations/prometheus/server.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { type KubeDocument, named, openChart, release, secretsFor } from "./chart.ts";
-import { allows } from "./network-policy.ts";
 
 const chart = await openChart();
 const config = "clusters: [{ name: production, environment: production, inCluster: true }]\n";
 const least = { config, secrets: secretsFor("SLACK_BOT_TOKEN", "SLACK_APP_TOKEN") };
 const sqlite = {
   ...least,
-  backup: { enabled: true },
   http: { enabled: true },
   envFrom: [{ secretRef: { name: "tokens" } }],
   files: [{ name: "access", secret: "kubeconfigs-and-ca" }],
@@ -34,55 +33,51 @@ const postgres = {
 
 const find = (objects: readonly KubeDocument[], kind: string, suffix = ""): Json =>
   JSON.parse(JSON.stringify(named(objects, kind, `${release.name}${suffix}`)));
-const backupPod = (objects: readonly KubeDocument[]) =>
-  mapAt(find(objects, "CronJob", "-backup"), "spec", "jobTemplate", "spec", "template");
+const botPod = (objects: readonly KubeDocument[]) => mapAt(find(objects, "Deployment"), "spec", "template");
 const containerOf = (pod: Json) => listAt(pod, "spec", "containers")[0];
 const namesIn = (list: readonly Json[]) => list.map((one) => textAt(one, "name"));
 
-test("without their values there is neither a backup nor a maintenance pod", async () => {
-  assert.doesNotMatch(JSON.stringify(await chart.objects(least)), /countersign-(backup|maintenance)/);
+const claimOf = (pod: Json): string =>
+  textAt(
+    listAt(pod, "spec", "volumes").find((one) => at(one, "name") === "backups"),
+    "persistentVolumeClaim",
+    "claimName",
+  );
+
+test("by default the bot has a volume for its backups, and no maintenance pod; the values can turn them off", async () => {
+  const objects = await chart.objects(least);
+  assert.equal(claimOf(botPod(objects)), `${release.name}-backups`);
+  const claim = find(objects, "PersistentVolumeClaim", "-backups");
+  assert.equal(at(claim, "metadata", "annotations", "helm.sh/resource-policy"), "keep");
+  assert.doesNotMatch(JSON.stringify(objects), /CronJob|countersign-maintenance/);
+  assert.doesNotMatch(JSON.stringify(await chart.objects({ ...least, backup: { enabled: false } })), /backup/i);
 });
 
-test("Guarantee (secrets): the pod of a scheduled backup gets no Slack token, kubeconfig or rights in the cluster", async () => {
-  for (const values of [sqlite, postgres]) {
-    const pod = backupPod(await chart.objects(values));
-    assert.equal(at(pod, "spec", "automountServiceAccountToken"), false);
-    assert.doesNotMatch(JSON.stringify(pod), /SLACK_|envFrom|serviceAccountName|azure/);
-    const mounts = listAt(containerOf(pod), "volumeMounts");
-    const ofSecret = mounts.filter((one) => at(one, "name") === "file-access").map((one) => at(one, "subPath"));
-    assert.deepEqual(ofSecret, values === postgres ? ["ca.pem"] : []);
-    assert.ok(mounts.some((one) => at(one, "name") === "checkpoints" && at(one, "readOnly") === true));
-  }
+test("the values for backups become the bot's settings, and those of the former CronJob's pod are still taken", async () => {
+  const backup = { schedule: "5 1 * * *", timeZone: "Asia/Tokyo", keep: 3, timeoutSeconds: 90, existingClaim: "ours" };
+  const pod = botPod(await chart.objects({ ...least, backup: { ...backup, enabled: true, podLabels: { a: "b" } } }));
+  const variables = new Map(listAt(containerOf(pod), "env").map((one) => [at(one, "name"), textAt(one, "value")]));
+  assert.deepEqual(
+    backupSettings({}, (name) => variables.get(name)),
+    { directory: "/var/lib/countersign-backups", keep: 3, cron: "5 1 * * *", zone: "Asia/Tokyo", timeoutMs: 90_000 },
+  );
+  assert.equal(claimOf(pod), "ours");
 });
 
-test("with PostgreSQL it gets the database's address, and of the keys only the public one", async () => {
-  const pod = backupPod(await chart.objects(postgres));
-  assert.ok(namesIn(listAt(containerOf(pod), "env")).includes("DATABASE_URL"));
-  const keys = listAt(pod, "spec", "volumes").find((one) => at(one, "name") === "keys");
-  assert.deepEqual(at(keys, "secret", "items"), [{ key: "audit.vkey", path: "audit.vkey" }]);
+test("replicas share a ReadWriteMany claim of the checkpoints' class, and leave the single bot's claim alone", async () => {
+  const checkpoints = { accessMode: "ReadWriteMany", storageClass: "nfs" };
+  const objects = await chart.objects({ ...postgres, replicas: 2, checkpoints });
+  assert.equal(claimOf(botPod(objects)), `${release.name}-shared-backups`);
+  assert.partialDeepStrictEqual(at(find(objects, "PersistentVolumeClaim", "-shared-backups"), "spec"), {
+    accessModes: ["ReadWriteMany"],
+    storageClassName: "nfs",
+  });
 });
 
-test("it runs on the bot's node, unless it shares no ReadWriteOnce volume with the bot", async () => {
-  const shared = { checkpoints: { accessMode: "ReadWriteMany" } };
-  const isWithBot = async (values: object) =>
-    at(backupPod(await chart.objects(values)), "spec", "affinity", "podAffinity") !== undefined;
-  const cases = [sqlite, { ...sqlite, ...shared }, postgres, { ...postgres, ...shared }];
-  assert.deepEqual(await Promise.all(cases.map(isWithBot)), [true, true, true, false]);
-});
-
-test("it reaches nothing with SQLite; with PostgreSQL the database, and no metadata service", async () => {
-  const closed = find(await chart.objects(sqlite), "NetworkPolicy", "-backup");
-  assert.deepEqual(Object.keys(mapAt(closed, "spec")), ["podSelector", "policyTypes"]);
-  const policy = named(await chart.objects(postgres), "NetworkPolicy", `${release.name}-backup`);
-  assert.ok(allows(policy, "egress", "10.0.0.5", 5432) && allows(policy, "egress", "kube-system", 53));
-  for (const address of ["169.254.169.254", "169.254.170.23"]) assert.ok(!allows(policy, "egress", address, 80));
-});
-
-test("in maintenance the bot and the schedule stop, and a pod that nothing selects has all that the bot has", async () => {
+test("in maintenance the bot stops, and a pod that nothing selects has all that the bot has", async () => {
   for (const values of [sqlite, postgres]) {
     const objects = await chart.objects({ ...values, maintenance: { enabled: true } });
     assert.equal(at(find(objects, "Deployment"), "spec", "replicas"), 0);
-    assert.equal(at(find(objects, "CronJob", "-backup"), "spec", "suspend"), true);
     const [bot = {}, pod = {}] = ["", "-maintenance"].map((one) =>
       mapAt(find(objects, "Deployment", one), "spec", "template"),
     );
@@ -91,22 +86,20 @@ test("in maintenance the bot and the schedule stop, and a pod that nothing selec
     for (const key of ["image", "env", "envFrom", "securityContext"])
       assert.deepEqual(at(containerOf(pod), key), at(containerOf(bot), key));
     const mounts = (one: Json) => listAt(containerOf(one), "volumeMounts");
-    assert.deepEqual(mounts(pod), [...mounts(bot), { name: "backups", mountPath: "/var/lib/countersign-backups" }]);
-    assert.deepEqual(namesIn(listAt(pod, "spec", "volumes")), [...namesIn(listAt(bot, "spec", "volumes")), "backups"]);
+    assert.deepEqual(mounts(pod), mounts(bot));
+    assert.deepEqual(namesIn(listAt(pod, "spec", "volumes")), namesIn(listAt(bot, "spec", "volumes")));
     const egress = (suffix: string) => at(find(objects, "NetworkPolicy", suffix), "spec", "egress");
     assert.deepEqual(egress("-maintenance"), egress(""));
     for (const service of ["", "-operations"]) {
       const selector = Object.entries(mapAt(find(objects, "Service", service), "spec", "selector"));
       const selects = (one: Json) => selector.every(([label, value]) => at(one, "metadata", "labels", label) === value);
-      assert.deepEqual([bot, pod, backupPod(objects)].map(selects), [true, false, false]);
+      assert.deepEqual([bot, pod].map(selects), [true, false]);
     }
   }
 });
 
 const refused: readonly (readonly [string, object, RegExp])[] = [
-  ["checkpoints that only one pod can mount", { checkpoints: { accessMode: "ReadWriteOncePod" } }, /lets only the bot/],
   ["backups on the data's volume", { backup: { enabled: true, existingClaim: "cs-data" } }, /a volume of their own/],
-  ["a database that only envFrom names", { config: `${config}database: { urlEnv: PG }\n` }, /the backup needs PG/],
   ["keeping no backup", { backup: { enabled: true, keep: 0 } }, /backup\/keep.*minimum/],
   ["values without the chart's defaults", { backup: { enabled: true, schedule: null } }, /--reset-then-reuse-values/],
 ];
@@ -127,9 +120,9 @@ test("Prometheus alerts for an old backup, for none at all, and for missing metr
   const [rule] = listAt(listAt(rules, "groups")[0], "rules");
   const [page = "", anchor = ""] = textAt(rule, "annotations", "runbook").split("#");
   assert.ok(hasAnchor(page, anchor));
-  const of = { namespace: release.namespace, cronjob: `${release.name}-backup` };
-  const series = (metric: string, value: number) => ({
-    series: `kube_cronjob_${metric}{namespace="${of.namespace}", cronjob="${of.cronjob}"}`,
+  const of = { namespace: release.namespace };
+  const series = (value: number) => ({
+    series: `countersign_backup_timestamp_seconds{namespace="${of.namespace}", pod="one"}`,
     values: `${value}+0x300`,
   });
   const alert = { exp_labels: { ...of, severity: "ticket" }, exp_annotations: at(rule, "annotations") };
@@ -142,8 +135,8 @@ test("Prometheus alerts for an old backup, for none at all, and for missing metr
     ],
   });
   const tests = [
-    firesAfter([series("created", 0), series("status_last_successful_time", 2 * 3600)], "3h", "4h"),
-    firesAfter([series("created", 0)], "1h", "2h"),
+    firesAfter([series(2 * 3600)], "3h", "4h"),
+    firesAfter([series(0)], "1h", "2h"),
     firesAfter([], "5m", "1h"),
   ];
   const cwd = temporaryDirectory(t);

@@ -121,7 +121,7 @@ test("plugins are mounted in each pod that reads the configuration, and their se
     ...least,
     config: `${config}plugins: [{ name: rabbitmq, servers: [{ url: "https://mq.example.com:15671" }] }]\n`,
     plugins: [{ configMap: "accepted" }, { configMap: "proposed" }],
-    backup: { enabled: true },
+    auditExport: { enabled: true, to: "syslog+tls://siem.example" },
     maintenance: { enabled: true },
   });
   const holding = (part: object): readonly string[] =>

@@ -314,6 +314,7 @@ describe("the rendered chart on a real API server", () => {
     assert.equal(gone.code, 0, gone.stderr);
     const claims = await admin("-n", namespace, "get", "pvc", "-o", "name");
     assert.deepEqual(claims.trim().split("\n").toSorted(), [
+      "persistentvolumeclaim/by-helm-backups",
       "persistentvolumeclaim/by-helm-checkpoints",
       "persistentvolumeclaim/by-helm-data",
     ]);

@@ -103,7 +103,8 @@ test("install a past release, upgrade, rotate a token, back up, lose the volume,
     await follow("operations", "Start the bot again");
     await follow("upgrade", "With the chart");
     await botIsUp(shell);
-    assert.match(await follow("upgrade", "Check it"), / 0 failed/);
+    await until({ what: "the first backup", withinMs }, async () => /backup written/.exec(shell.pods.output())?.[0]);
+    assert.match(await follow("upgrade", "Check it"), /The last good one was made at.* 0 failed/s);
   });
 
   await step("rotate", async () => {
@@ -116,10 +117,6 @@ test("install a past release, upgrade, rotate a token, back up, lose the volume,
   });
 
   await step("back up", async () => {
-    await follow("backup", "Switch it on");
-    const nodes = ["get", "pods", "-o", "jsonpath={..nodeName}", "-l", "app.kubernetes.io/name!=countersign-reaper"];
-    const [ofBot, ...others] = (await admin(shell, "-n", "countersign", ...nodes)).split(" ");
-    assert.deepEqual(others, [ofBot], "the backup ran on the bot's node");
     await follow("backup", "Save the keys");
     await scale(shell, 4);
     // It signs the newest entries, so that the checkpoints show what the scheduled backup lacks.
@@ -155,6 +152,6 @@ test("install a past release, upgrade, rotate a token, back up, lose the volume,
 
   const log = readFileSync(join(shell.cwd, "log.jsonl"), "utf8");
   const logged = [2, 3, 4, 5].filter((to) => log.includes(`step ${to} needs it`));
-  assert.deepEqual(logged, [2, 3, 5], "the log has all but the change after the backup");
+  assert.deepEqual(logged, [2, 5], "the log has all but the changes after the backup");
   assert.match(log, /store\.restored/);
 });

@@ -75,7 +75,7 @@ function findMark(pod: KubeValue<V1PodTemplateSpec>, namespace: string): string 
 function findShared(pod: KubeValue<V1PodTemplateSpec>, bots: readonly Kube<V1Deployment>[]): string | null {
   const ofBots = bots.flatMap((bot) => [
     ...listUsedObjects(at(bot, "spec", "template") ?? null),
-    // Only the backup's pod mounts this one.
+    // The claim outlives the bot's use of it.
     `volume ${textAt(bot, "metadata", "name")}-backups`,
   ]);
   const shared = listUsedObjects(pod).find((used) => ofBots.includes(used));

@@ -1,4 +1,4 @@
-{{- /* The pod of the audit export. Like the backup's, it takes only what is named here from the bot's pod. */}}
+{{- /* The pod of the audit export. It takes only what is named here from the bot's pod, so a new secret of the bot stays out. */}}
 {{- define "countersign.exportPod" -}}
 {{- $export := .Values.auditExport }}
 {{- $bot := (include "countersign.pod" . | fromYaml).spec }}

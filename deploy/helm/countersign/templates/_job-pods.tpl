@@ -1,4 +1,4 @@
-{{- /* What the pods of the backup and of the audit export share: the way to the bot's store. */}}
+{{- /* The way from a job's pod, such as the audit export's, to the bot's store. */}}
 {{- /* A "job" has `root`, the `key` of its values, a `title` for messages, and its own `env`. */}}
 
 {{- /* The variables that say where the store is, and the job's own. */}}

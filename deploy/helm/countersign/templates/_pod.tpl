@@ -45,6 +45,10 @@ spec:
         - name: {{ $name }}
           value: {{ quote $value }}
         {{- end }}
+        {{- range $name, $value := include "countersign.backupVariables" . | fromJson }}
+        - name: {{ $name }}
+          value: {{ quote $value }}
+        {{- end }}
         {{- range .Values.secrets }}
         - name: {{ .env }}
           valueFrom:
@@ -86,6 +90,9 @@ spec:
         - { name: config, mountPath: /etc/countersign/countersign.yaml, subPath: countersign.yaml, readOnly: true }
         - { name: data, mountPath: /var/lib/countersign }
         - { name: checkpoints, mountPath: /var/lib/countersign-checkpoints }
+        {{- if (.Values.backup).enabled }}
+        - { name: backups, mountPath: /var/lib/countersign-backups }
+        {{- end }}
         {{- if .Values.archive.existingClaim }}
         - { name: archive, mountPath: /var/lib/countersign-archive }
         {{- end }}
@@ -112,6 +119,10 @@ spec:
     - name: checkpoints
       persistentVolumeClaim:
         claimName: {{ .Values.checkpoints.existingClaim | default (printf "%s-checkpoints" .Release.Name) }}
+    {{- if (.Values.backup).enabled }}
+    - name: backups
+      persistentVolumeClaim: { claimName: {{ include "countersign.backupClaim" . }} }
+    {{- end }}
     {{- with .Values.archive.existingClaim }}
     - name: archive
       persistentVolumeClaim: { claimName: {{ . }} }

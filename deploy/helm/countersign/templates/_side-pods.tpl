@@ -1,4 +1,4 @@
-{{- /* What the pods of the backup, the audit export and maintenance share. All are made from the bot's pod, so they follow its values. */}}
+{{- /* What the pods of the audit export and of maintenance share. Both are made from the bot's pod, so they follow its values. */}}
 
 {{- /* Takes `root` and `role`. Another name than the bot's, so that its Services and its budget select neither. */}}
 {{- define "countersign.sideSelector" -}}
@@ -30,8 +30,4 @@ spec:
 {{- /* JSON: the egress rules of the bot's NetworkPolicy. */}}
 {{- define "countersign.botEgress" -}}
 {{- toJson (include (print .Template.BasePath "/network-policy.yaml") . | fromYaml).spec.egress }}
-{{- end }}
-
-{{- define "countersign.backupClaim" -}}
-{{- .Values.backup.existingClaim | default (printf "%s-backups" .Release.Name) }}
 {{- end }}

@@ -1,49 +1,27 @@
-{{- /* Takes a backup on a schedule, onto a volume that outlives the release: docs/operate/backup.md#backups-in-a-cluster. */}}
+{{- /* The claim for the bot's backups, which outlives the release, and their alert: docs/operate/backup.md#backups-in-a-cluster. */}}
 {{- if (.Values.backup).enabled }}
 {{- $backup := .Values.backup }}
 {{- if not (and $backup.schedule $backup.keep $backup.maxAgeHours $backup.timeoutSeconds) }}
 {{- fail "backup: the chart's defaults are missing, as after --reuse-values from an older chart. Use --reset-then-reuse-values." }}
 {{- end }}
-{{- if eq .Values.checkpoints.accessMode "ReadWriteOncePod" }}
-{{- fail "checkpoints.accessMode: the backup's pod reads the checkpoints, and ReadWriteOncePod lets only the bot mount them. Use a ReadWriteOnce volume, or set backup.enabled to false." }}
-{{- end }}
 {{- if and $backup.existingClaim (has $backup.existingClaim (list .Values.data.existingClaim .Values.checkpoints.existingClaim (printf "%s-data" .Release.Name) (printf "%s-checkpoints" .Release.Name))) }}
 {{- fail (printf "backup.existingClaim: %s holds the data or the checkpoints, and the backups would be lost with them. Name a volume of their own." $backup.existingClaim) }}
 {{- end }}
-{{- $side := dict "root" $ "role" "backup" }}
-{{- /* A CronJob's name has at most 52 characters. */}}
-{{- $name := printf "%s-backup" (.Release.Name | trunc 45 | trimSuffix "-" | trimSuffix ".") }}
-apiVersion: batch/v1
-kind: CronJob
-metadata:
-  name: {{ $name }}
-  namespace: {{ .Release.Namespace }}
-  labels: {{- include "countersign.sideLabels" $side | nindent 4 }}
-spec:
-  schedule: {{ quote $backup.schedule }}
-  timeZone: {{ $backup.timeZone | default "Etc/UTC" | quote }}
-  suspend: {{ (.Values.maintenance).enabled | default false }}
-  concurrencyPolicy: Forbid
-  successfulJobsHistoryLimit: 1
-  failedJobsHistoryLimit: 1
-  jobTemplate:
-    metadata:
-      labels: {{- include "countersign.sideLabels" $side | nindent 8 }}
-    spec:
-      backoffLimit: 2
-      activeDeadlineSeconds: {{ int $backup.timeoutSeconds }} # or a pod that finds no node would block all later backups
-      template: {{- include "countersign.backupPod" . | trim | nindent 8 }}
-{{- if not $backup.existingClaim }}
----
-{{ include "countersign.claim" (dict "root" $ "name" "backups" "volume" $backup "accessMode" "ReadWriteOnce") }}
+{{- $isShared := include "countersign.sharesBackups" . }}
+{{- $existing := (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (include "countersign.backupClaim" .)).spec }}
+{{- if and $existing (gt (int .Values.replicas) 1) (not (has "ReadWriteMany" $existing.accessModes)) (not (.Values.maintenance).enabled) }}
+{{- fail (printf "backup.existingClaim: every replica mounts the backups, and %s is not ReadWriteMany. Name a claim that is, or none." $backup.existingClaim) }}
 {{- end }}
-{{- if .Values.networkPolicy.enabled }}
-{{- $egress := include "countersign.jobEgress" (dict "root" . "key" "backup" "title" "backup" "env" $backup.env) | fromJsonArray }}
----
-{{ include "countersign.sidePolicy" (set $side "egress" (concat $egress ($backup.egress | default list))) }}
+{{- if not $backup.existingClaim }}
+{{- /* The cluster may have no default class, or one that can't be shared. The class of an existing claim can't change. */}}
+{{- $class := $backup.storageClass | default (ternary .Values.checkpoints.storageClass ($existing).storageClassName (not $existing)) }}
+{{- if and (not $existing) .Values.checkpoints.existingClaim }}{{ $class = $class | default .Values.data.storageClass }}{{ end }}
+{{- $volume := dict "size" $backup.size "storageClass" $class }}
+{{- $accessMode := ternary "ReadWriteMany" "ReadWriteOnce" (not (empty $isShared)) }}
+{{ include "countersign.claim" (dict "root" $ "name" (include "countersign.backupClaimSuffix" .) "volume" $volume "accessMode" $accessMode) }}
 {{- end }}
 {{- if .Values.monitoring.rules.enabled }}
-{{- $of := printf `{namespace="%s", cronjob="%s"}` .Release.Namespace $name }}
+{{- $metric := printf `countersign_backup_timestamp_seconds{namespace="%s"}` .Release.Namespace }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -51,17 +29,17 @@ metadata:
   name: {{ .Release.Name }}-backup
   namespace: {{ .Release.Namespace }}
   labels:
-    {{- include "countersign.sideLabels" $side | nindent 4 }}
+    {{- include "countersign.labels" . | nindent 4 }}
     {{- with .Values.monitoring.rules.labels }}{{- toYaml . | nindent 4 }}{{- end }}
 spec:
   groups:
     - name: countersign-backup
       rules:
         - alert: CountersignBackupOld
-          # From kube-state-metrics. Before the first backup, the CronJob's age counts. Without any metric, nobody would notice.
+          # Without the metric, nobody would notice.
           expr: >-
-            time() - max by (namespace, cronjob) (kube_cronjob_status_last_successful_time{{ $of }} or kube_cronjob_created{{ $of }})
-            > {{ int $backup.maxAgeHours }} * 3600 or absent(kube_cronjob_created{{ $of }})
+            time() - max by (namespace) ({{ $metric }}) > {{ int $backup.maxAgeHours }} * 3600
+            or absent({{ $metric }})
           for: 15m
           labels: { severity: ticket }
           annotations:

@@ -7,11 +7,6 @@
 {{- $container := first $pod.spec.containers }}
 {{- $_ := set $container "args" (list "wait") }}
 {{- range list "ports" "startupProbe" "livenessProbe" "readinessProbe" }}{{ $_ := unset $container . }}{{ end }}
-{{- if (.Values.backup).enabled }}
-{{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "backups" "mountPath" "/var/lib/countersign-backups")) }}
-{{- $claim := dict "claimName" (include "countersign.backupClaim" .) }}
-{{- $_ := set $pod.spec "volumes" (append $pod.spec.volumes (dict "name" "backups" "persistentVolumeClaim" $claim)) }}
-{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
