@@ -391,6 +391,10 @@ test("a data directory open to others, and checkpoints within it, fail", async (
   assert.match((await doctor(inPod)).out, /^ok {4}data directory mode: Only the pod's user/m);
   chmodSync(join(data, "keys"), 0o775);
   assert.match((await doctor(inPod)).out, /^FAIL {2}data directory mode: .*keys \(mode 775\)\.\n.*node -e/m);
+  // And a mounted Secret like this.
+  mkdirSync(join(data, "keys", "..data"));
+  chmodSync(join(data, "keys"), 0o3777);
+  assert.match((await doctor(inPod)).out, /^ok {4}data directory mode: /m);
   const file = join(directory, "countersign.yaml");
   writeFileSync(file, configText({ dataDirectory: data, checkpoints: join(data, "checkpoints") }));
   assert.match((await doctor()).out, /^FAIL {2}checkpoint directory: .* is inside the data directory/m);

@@ -61,6 +61,8 @@ const privateEntries = ["keys", "store.db", "store.db-wal", "store.db-shm", "cha
 function checkVolumeFiles(topic: string, directory: string): Finding {
   const groups = process.getgroups?.() ?? [];
   for (const path of privateEntries.map((name) => join(directory, name))) {
+    // The kubelet opens the folder of a mounted Secret to all. The check of the keys looks at its files.
+    if (existsSync(join(path, "..data"))) continue;
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats === undefined || (stats.mode & (groups.includes(stats.gid) ? 0o007 : 0o077)) === 0) continue;
     // The image has no chmod.
