@@ -2,10 +2,11 @@
 // The policy is stored as the text that people approved, so an upgrade needs no migration and never looks like a
 // change.
 import { join } from "node:path";
+import { withWayToChange } from "../approvals/simulate/way-to-change.ts";
 import { readAcceptanceLine } from "../audit/acceptance.ts";
 import { mergeParts, normalizeApprovedParts } from "../config/approved-sections.ts";
 import { completeApprovedParts, isIncomplete, lacksNewlyCovered, newlyCoveredParts } from "../config/earlier-parts.ts";
-import { isConfigErrors, type LoadContext, withPolicy } from "../config/load.ts";
+import { isConfigErrors, type LoadContext, refuseObjections, withPolicy } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
 import { acceptCommand, acceptCommandWhileDown } from "../core/files/accept-command.ts";
@@ -60,12 +61,15 @@ export function withAccepted(file: Config, accepted: AcceptedSettings, context: 
     );
   // A policy keeps the digest under which people approved it, and which its requests and records name.
   const keepsDigest = lacksNewlyCovered(accepted.source) && !isIncomplete(accepted.source);
-  return keepsDigest ? { ...config, policy: { ...config.policy, digest: accepted.digest } } : config;
+  const policy = withWayToChange(config);
+  return { ...config, policy: keepsDigest ? { ...policy, digest: accepted.digest } : policy };
 }
 
 /** The configuration that this start will put in force. Writes nothing, so that Slack and tracing can be opened first. */
 export async function configAtStart(store: Store, file: Config, context: LoadContext): Promise<Config> {
   const accepted = await readAccepted(store);
+  const offered = refuseObjections(file);
+  if (accepted === null && isConfigErrors(offered)) throw new Error(renderConfigErrors(offered));
   const takesFile = accepted === null || (await readAcceptFile(file)) === acceptLine(file.policy.digest);
   return takesFile ? file : withAccepted(file, accepted, context);
 }

@@ -26,6 +26,8 @@ const submitsAgain = ["spark rerun", "run", "delete"];
 const exempted: Readonly<Partial<Record<NonNullable<Intent>, readonly string[]>>> = {
   // It restores what ran before, so a freeze of releases or of settings must not block it.
   rollback: ["restart", "set image", "set env", "set resources", "set config"],
+  // Its Job has the variables that the CronJob has already.
+  run: ["set env"],
   // Policies give releases and restarts to different approvers.
   "set image": ["restart"],
   // Any other change of a Spark application's `spec` submits it again.

@@ -11,11 +11,15 @@ import { hpaResource, readBounds, scaledObjectResource } from "../kubernetes/aut
 import { changedKeys } from "../kubernetes/changed-keys.ts";
 import { isScalar, valueAt } from "../kubernetes/edits.ts";
 import { type EnvChange, listEnvChanges } from "../kubernetes/env/changes.ts";
+import { listEnvFrom } from "../kubernetes/env/env-from.ts";
+import { listSecretVariables } from "../kubernetes/env/risks.ts";
 import { variableText, withName } from "../kubernetes/env/variables.ts";
 import { configSourceEffects } from "./config-sources.ts";
 
 /** A longer value is a file, which no rule spells out. */
 const maxUntypedLength = 200;
+
+const unknownVariables: SameEffect = { verb: "set env", sets: [], unknownArgs: ["variables"] };
 
 type Assign = (key: string, value: Json | undefined) => Assignment;
 
@@ -32,8 +36,24 @@ export function keyEffects(change: Difference, typed: string): readonly SameEffe
   ];
   const unknown = withRemoved
     .filter((env) => changesEnvFrom(change, env))
-    .map((env) => inContainer(env, { verb: "set env", sets: [], unknownArgs: ["variables"] }));
+    .map((env) => inContainer(env, unknownVariables));
   return [...known.filter(({ sets }) => sets?.length !== 0), ...unknown, ...configSourceEffects(change)];
+}
+
+/** A new workload or pod takes variables from a Secret as `set env` would give them to an old one. */
+export function secretVariableEffects(change: Difference, typed: string): readonly SameEffect[] {
+  const assign: Assign = (key, value) => toAssignment({ key, value }, typed, change);
+  const after = resourceName(change.object) === "pods" ? { spec: { template: change.after } } : change.after;
+
+  return listEnvChanges({ before: null, after }).flatMap((env) => {
+    const changed = listSecretVariables(env, new Map()).map(({ name }) => name);
+    const takesAll = listEnvFrom(env.container).some(({ kind }) => kind === "Secret");
+    const effects = [
+      ...(changed.length > 0 ? [variableEffect({ ...env, changed }, assign)] : []),
+      ...(takesAll ? [unknownVariables] : []),
+    ];
+    return effects.map((effect) => inContainer(env, effect));
+  });
 }
 
 /** Otherwise a container under a new name could go without any variable. */

@@ -6,6 +6,7 @@ import { distinctBy } from "../core/lists.ts";
 import type { Place } from "../core/policy/policy.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { executorsAskedBy } from "../kubernetes/spark/executor-count.ts";
+import { claimsOf, isVolume } from "../kubernetes/volume-claims.ts";
 
 type PlacedChange = Pick<
   PreviewedChange,
@@ -15,7 +16,8 @@ type PlacedChange = Pick<
 export function placesOfChange(change: PlacedChange, environment: string): readonly Place[] {
   const { object, operation } = change;
   const hidden = change.isHidden && { isHidden: change.isHidden };
-  const base = { ...objectPlace(object), environment, operation, ...replicaCounts(change), ...hidden };
+  const claims = isVolume(object) && claimsOf([change.before, change.after]);
+  const base = { ...objectPlace(object), environment, operation, ...replicaCounts(change), ...hidden, ...claims };
   const deployed = (change.deploys ?? []).map(
     ({ isRemote, ...place }): Place => ({
       ...(isRemote ? { cluster: "", environment: "" } : { cluster: object.cluster, environment }),

@@ -9,7 +9,7 @@ import { quarantinedAnnotation } from "../core/records/quality.ts";
 import { changedKeys } from "../kubernetes/changed-keys.ts";
 import { mayDelete } from "../kubernetes/may-delete.ts";
 import { taintsOnlyIn } from "../kubernetes/taints.ts";
-import { keyEffects } from "./key-effects.ts";
+import { keyEffects, secretVariableEffects } from "./key-effects.ts";
 
 /** The verbs for one difference. They are names for the same act, such as `suspend` and `pause`. */
 export type Synonyms = readonly SameEffect[];
@@ -70,7 +70,8 @@ export function sameEffects(change: Difference, typed: string): readonly Synonym
   const { object, before, after } = change;
   const resource = resourceName(object);
   // Workloads may refer to a new ConfigMap already, as to one that was deleted a moment ago.
-  if (before === null) return resource === "configmaps" ? keyEffects(change, typed).map((effect) => [effect]) : [];
+  if (before === null && resource === "configmaps") return keyEffects(change, typed).map((effect) => [effect]);
+  if (before === null) return secretVariableEffects(change, typed).map((effect) => [effect]);
   if (after === null) return resource === "nodes" ? [[toEffect("cordon"), toEffect("drain")]] : [];
 
   const ofFields = fields

@@ -4,7 +4,7 @@
 import { assertOwnSecretsNotShared } from "../app/own-secrets.ts";
 import { findBot } from "../app/server/control-client.ts";
 import { readVersion } from "../app/version.ts";
-import { isConfigErrors } from "../config/load.ts";
+import { isConfigErrors, refuseObjections } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
 import { createOwnSecrets } from "../core/secrets/own-secrets.ts";
@@ -33,7 +33,7 @@ import { checkRotation, checkTokens } from "./doctor/tokens.ts";
 import { trySlack } from "./doctor/try-slack/run.ts";
 import { parseWorkloadOptions, type WorkloadOptions } from "./doctor/workload-options.ts";
 import { openLog } from "./log.ts";
-import { configFile, nonEmpty, readConfigFile } from "./settings.ts";
+import { configFile, nonEmpty, readWithObjections } from "./settings.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
 import { pinOptions, withPinFlags, withPins } from "./store-pins.ts";
 
@@ -135,22 +135,27 @@ type Report = (findings: readonly Finding[]) => void;
 function checkConfigFile(file: string, report: Report): Config | null {
   const what = "configuration and policy";
   try {
-    const config = readConfigFile(file);
-    if (isConfigErrors(config)) {
+    const config = readWithObjections(file);
+    const offered = refuseObjections(config);
+    if (isConfigErrors(offered)) {
       report([
-        fail(what, renderConfigErrors(config), "Fix each line that is named. To check again: countersign policy check"),
+        fail(
+          what,
+          renderConfigErrors(offered),
+          "Fix each line that is named. To check again: countersign policy check",
+        ),
       ]);
-      return null;
+      return isConfigErrors(config) ? null : config;
     }
     report([
-      ok(what, `${file} is valid: ${counted(config.policy.rules.length, "rule")}, policy ${config.policy.digest}.`),
+      ok(what, `${file} is valid: ${counted(offered.policy.rules.length, "rule")}, policy ${offered.policy.digest}.`),
     ]);
     report(
-      (config.warnings ?? []).map((message) =>
+      (offered.warnings ?? []).map((message) =>
         warn("policy", message, "The bot starts, but check that this is what you mean."),
       ),
     );
-    return config;
+    return offered;
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
     const fix = "Use --config FILE, or create it with: countersign init";

@@ -13,7 +13,7 @@ import { systemClock } from "../core/time/system-clock.ts";
 import { readUtcPeriod } from "../core/verbs/period-flags.ts";
 import { UsageError } from "./args.ts";
 import { readStoredAuditLines } from "./audit.ts";
-import { configFile, readConfig } from "./settings.ts";
+import { configFile, readOfferedConfig } from "./settings.ts";
 import { withPins } from "./store-pins.ts";
 
 const options = { config: { type: "string" }, log: { type: "string" }, since: { type: "string" } } as const;
@@ -22,7 +22,7 @@ const options = { config: { type: "string" }, log: { type: "string" }, since: { 
 export async function replayPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const file = configFile(positionals[0] ?? values.config, env);
-  const config = withPins(readConfig(file), env);
+  const config = withPins(readOfferedConfig(file), env);
   const { since = "30d" } = values;
   const period = readUtcPeriod({ since }, systemClock.now());
   if (isRefusal(period)) throw new UsageError(`${period.message} ${period.hint}`);

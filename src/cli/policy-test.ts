@@ -12,7 +12,7 @@ import { visible } from "../core/text/visible.ts";
 import { UsageError } from "./args.ts";
 import { buildSimulatedQuestion, casesContext } from "./policy-question.ts";
 import { loadCases, type ParsedCases } from "./policy-tests/cases.ts";
-import { configFile, readConfig } from "./settings.ts";
+import { configFile, readOfferedConfig } from "./settings.ts";
 
 /** Returns exit status 1 if a case differs or a file can't be read. Throws if the configuration is invalid. */
 export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
@@ -63,8 +63,8 @@ function loadConfigFile(
   policyFile: string | null,
   { given, env }: { readonly given: string | undefined; readonly env: NodeJS.ProcessEnv },
 ): Config {
-  if (given !== undefined || policyFile === null) return readConfig(configFile(given, env));
-  return readConfig(resolve(dirname(file), policyFile));
+  if (given !== undefined || policyFile === null) return readOfferedConfig(configFile(given, env));
+  return readOfferedConfig(resolve(dirname(file), policyFile));
 }
 
 function failureText(file: string, { name }: PolicyCase, { differs, decision }: CaseResult): string {

@@ -21,7 +21,7 @@ import { UsageError } from "./args.ts";
 import { buildSimulatedQuestion, casesContext } from "./policy-question.ts";
 import { readGiven } from "./policy-tests/given.ts";
 import type { GivenPerson, Given as Written } from "./policy-tests/schema.ts";
-import { configFile, readConfig } from "./settings.ts";
+import { configFile, readOfferedConfig } from "./settings.ts";
 
 const options = {
   config: { type: "string" },
@@ -60,7 +60,7 @@ const options = {
 /** Returns exit status 1 if the policy refuses. */
 export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
-  const config = readConfig(configFile(values.config, env));
+  const config = readOfferedConfig(configFile(values.config, env));
   const question = buildSimulatedQuestion(config, caseFromFlags(config, positionals.join(" "), values));
   const decision = decidePolicy(config.policy, question);
   const opensAtTime = findAllowedTime(config.policy, question);

@@ -1,7 +1,7 @@
 // `countersign policy`: runs its subcommands, and implements `check`, which prints all configuration errors.
 
 import { checkPolicy } from "../approvals/lint/check.ts";
-import { isConfigErrors } from "../config/load.ts";
+import { isConfigErrors, refuseObjections } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { counted } from "../core/text/plural.ts";
@@ -40,7 +40,8 @@ async function checkFile(argv: readonly string[], env: NodeJS.ProcessEnv): Promi
     allowPositionals: true,
   });
   const file = configFile(positionals[0] ?? values.config, env);
-  const config = readRequiredConfigFile(file, (facts) => checkPolicy({ ...facts, now: systemClock.now() }));
+  const read = readRequiredConfigFile(file, (facts) => checkPolicy({ ...facts, now: systemClock.now() }));
+  const config = refuseObjections(read);
   if (isConfigErrors(config)) {
     process.stderr.write(`${renderConfigErrors(config)}\n`);
     return 1;

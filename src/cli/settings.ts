@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { loadContext } from "../app/load-context.ts";
 import type { Secrets } from "../app/start-bot.ts";
 import { checkPolicy } from "../approvals/lint/check.ts";
-import { isConfigErrors, loadConfig } from "../config/load.ts";
+import { isConfigErrors, loadWithObjections, refuseObjections } from "../config/load.ts";
 import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
 import type { RunbookFiles } from "../config/runbook-files.ts";
 import type { Config, PolicyCheck } from "../core/config/config.ts";
@@ -28,8 +28,13 @@ interface CachedConfig {
 
 let cached: CachedConfig | null = null;
 
+/** Reads the file as one that is offered for acceptance. */
+export function readConfigFile(file: string): Config | ConfigErrors {
+  return refuseObjections(readWithObjections(file));
+}
+
 /** Anybody's `policy` command rereads the files, so the result is cached until a byte changes. */
-export function readConfigFile(file: string, check: PolicyCheck = checkPolicy): Config | ConfigErrors {
+export function readWithObjections(file: string, check: PolicyCheck = checkPolicy): Config | ConfigErrors {
   const bytes = readLimited(file, maxConfigBytes);
   const readRunbookFiles = runbookFilesBeside(file);
   const isSame = ([directory, files]: readonly [string, unknown]) =>
@@ -47,13 +52,22 @@ export function readConfigFile(file: string, check: PolicyCheck = checkPolicy): 
     runbooks.set(directory, files);
     return files;
   };
-  cached = { file, bytes, check, runbooks, config: loadConfig(bytes, file, { ...loadContext, check, runbookFiles }) };
-  return cached.config;
+  const config = loadWithObjections(bytes, file, { ...loadContext, check, runbookFiles });
+  cached = { file, bytes, check, runbooks, config };
+  return config;
 }
 
-/** Throws with every error of the file, each with its line. */
+/** Throws with every error of the file, each with its line. Objections don't count, since the store may hold this file. */
 export function readConfig(file: string): Config {
-  const config = readRequiredConfigFile(file);
+  return requireValid(readRequiredConfigFile(file));
+}
+
+/** For the commands that try a policy before it is accepted. */
+export function readOfferedConfig(file: string): Config {
+  return requireValid(refuseObjections(readRequiredConfigFile(file)));
+}
+
+function requireValid(config: Config | ConfigErrors): Config {
   if (isConfigErrors(config)) throw new Error(renderConfigErrors(config));
   return config;
 }
@@ -61,7 +75,7 @@ export function readConfig(file: string): Config {
 /** If the file is missing, throws an error that mentions --config. */
 export function readRequiredConfigFile(file: string, check?: PolicyCheck): Config | ConfigErrors {
   try {
-    return readConfigFile(file, check);
+    return readWithObjections(file, check);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
     throw new Error(`${file} not found. Use --config FILE, or create it with: countersign init`, {

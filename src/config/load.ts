@@ -1,7 +1,7 @@
 // Loads the configuration file's text into the typed configuration, or returns every error with its line.
 
 import { dirname } from "node:path";
-import type { Config, PolicyCheck, PolicyFacts } from "../core/config/config.ts";
+import type { Config, PolicyCheck, PolicyFacts, PolicyProblem } from "../core/config/config.ts";
 import type { Section, SectionProblem } from "../core/config/settings.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import { pathText } from "../core/json/path-text.ts";
@@ -20,6 +20,7 @@ import { runbookProblems, type StepCommand } from "./sections/runbooks/checks.ts
 import { yamlPitfallProblems } from "./sections/runbooks/value-checks.ts";
 import { type ShortCommandChecks, shortCommandProblems } from "./sections/short-commands.ts";
 import { watchProblems } from "./sections/watches.ts";
+import { spellingProblems } from "./spellings.ts";
 import { withSuggestion } from "./suggestion.ts";
 import { toConfig } from "./to-config.ts";
 import { checkShape } from "./validate.ts";
@@ -56,6 +57,20 @@ export interface LoadContext extends KnownNames {
 
 /** The same text or bytes, with the same runbook files, give the same configuration. An unreadable or empty policy never loads. */
 export function loadConfig(text: string | Uint8Array, fileName: string, context: LoadContext): Config | ConfigErrors {
+  return refuseObjections(loadWithObjections(text, fileName, context));
+}
+
+export function refuseObjections(config: Config | ConfigErrors): Config | ConfigErrors {
+  if (isConfigErrors(config) || config.objections === undefined) return config;
+  return { kind: "config-errors", errors: config.objections };
+}
+
+/** For an installation whose store may hold this very file, which must start and be backed up all the same. */
+export function loadWithObjections(
+  text: string | Uint8Array,
+  fileName: string,
+  context: LoadContext,
+): Config | ConfigErrors {
   const { value, source, lineOf, problems } = parseConfigText(text);
   if (problems.length > 0) return errorsAt(lineOf, fileName, problems);
   const schema = configSchemaWith(context.sections);
@@ -92,8 +107,9 @@ function buildConfig({ value, slips, errors: locateErrors }: RawConfig, context:
   const { file, problems: shapeProblems } = checkShape(value, context.sections);
   if (shapeProblems.length > 0)
     return errors([...shapeProblems, ...problemsInValidRules(value, shapeProblems, context)]);
-  const { config, problems, warnings } = analyzeConfig(file, context);
-  if (problems.length > 0) return errors([...problems, ...warnings]);
+  const { config: analyzed, problems, objections, warnings } = analyzeConfig(file, context);
+  if (problems.length > 0) return errors([...problems, ...objections, ...warnings]);
+  const config = objections.length === 0 ? analyzed : { ...analyzed, objections: errors(objections).errors };
   const all = locateErrors([...new Set([...withCauses(warnings, slips), ...slips])]).errors;
   return all.length === 0 ? config : { ...config, warnings: all.map(errorText) };
 }
@@ -102,12 +118,15 @@ function problemsInValidRules(value: Json, reported: readonly Problem[], context
   const repaired = withPlaceholders(value, reported);
   if (repaired === null) return [];
   const { file, problems } = checkShape(repaired, context.sections);
-  return problems.length > 0 ? [] : problemsOutsidePlaceholders(analyzeConfig(file, context).problems, reported);
+  if (problems.length > 0) return [];
+  const analysis = analyzeConfig(file, context);
+  return problemsOutsidePlaceholders([...analysis.problems, ...analysis.objections], reported);
 }
 
 interface Analysis {
   readonly config: Config;
   readonly problems: readonly Problem[];
+  readonly objections: readonly Problem[];
   /** Names that match nothing. They don't stop the bot. */
   readonly warnings: readonly Problem[];
 }
@@ -131,11 +150,10 @@ function analyzeConfig(file: JsonObject, { forPlugins, ...context }: LoadContext
   const sectionProblems = [...checkSections(config, sections), ...shortCommandProblems(config, shortCommandChecks)].map(
     (problem) => (isAccepted ? { ...problem, isWarning: true as const } : problem),
   );
-  const policyProblems = [...check(policyFacts(config, knownNames)), ...sectionProblems];
-  const selectPolicyProblems = (isWarning: boolean) =>
-    policyProblems
-      .filter((problem) => (problem.isWarning === true) === isWarning)
-      .map((problem) => withSuggestion(problem));
+  const spellings = spellingProblems(config, knownNames.systems);
+  const policyProblems = [...check(policyFacts(config, knownNames)), ...sectionProblems, ...spellings];
+  const selectPolicyProblems = (severity: Severity) =>
+    policyProblems.filter((problem) => severityOf(problem) === severity).map((problem) => withSuggestion(problem));
   // Files of the first release may have break-glass hours that end when they begin, which means a whole day.
   const fileProblems = findProblems(configSchemaWith(sections), file).filter(
     ({ path: [first, second] }) => first !== "breakglass" || second !== "when",
@@ -155,10 +173,18 @@ function analyzeConfig(file: JsonObject, { forPlugins, ...context }: LoadContext
       ...watchProblems(config),
       ...incidentProblems(config, withAmbiguityCheck(checkChecklistCommand)),
       ...runbookProblems(config, stepCommand && ((command) => findAmbiguity(command) ?? stepCommand(command))),
-      ...selectPolicyProblems(false),
+      ...selectPolicyProblems("error"),
     ],
-    warnings: selectPolicyProblems(true),
+    objections: selectPolicyProblems("objection"),
+    warnings: selectPolicyProblems("warning"),
   };
+}
+
+type Severity = "error" | "objection" | "warning";
+
+function severityOf({ isWarning, isObjection }: PolicyProblem): Severity {
+  if (isWarning) return "warning";
+  return isObjection ? "objection" : "error";
 }
 
 function checkSections({ file, clusters }: Config, sections: readonly Section[] = []): readonly SectionProblem[] {

@@ -1,5 +1,6 @@
 // Types and formatting for configuration errors: the location, the value found and the expected value.
 
+import type { ConfigError } from "../core/config/config.ts";
 import type { Problem } from "../core/config/settings.ts";
 import type { Json } from "../core/json/json.ts";
 import { pathText } from "../core/json/path-text.ts";
@@ -7,20 +8,8 @@ import { maskFields } from "../core/secrets/secret-fields.ts";
 import { isHarmless, isPlainName, isSecretName } from "../core/secrets/secret-names.ts";
 import { redact } from "../core/secrets/secrets.ts";
 
-export type { Problem };
+export type { ConfigError, Problem };
 export type Path = Problem["path"];
-
-export interface ConfigError {
-  readonly file: string;
-  /** Counted from 1. */
-  readonly line: number;
-  /** A path such as `policy.rules[3].when.verbs[0]`, or "" for the file as a whole. */
-  readonly path: string;
-  /** The value that was found, as shortened JSON. "" if something is missing. */
-  readonly actual: string;
-  /** One sentence: what is wrong and what would be right. */
-  readonly message: string;
-}
 
 export interface ConfigErrors {
   readonly kind: "config-errors";

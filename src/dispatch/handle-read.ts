@@ -1,6 +1,5 @@
 // Handles a read-only command: asks the policy about what it reads, then answers.
 
-import { decidePolicy } from "../approvals/policy/policy.ts";
 import { fullName } from "../core/kube/kube.ts";
 import type { Message } from "../core/messages/message.ts";
 import { execVerb } from "../core/policy/pod-commands.ts";
@@ -8,6 +7,7 @@ import type { Refusal } from "../core/refusal.ts";
 import { isRefusal } from "../core/refusal.ts";
 import type { SystemPlace } from "../core/verbs/context.ts";
 import type { Target } from "../core/verbs/params.ts";
+import { decideRead } from "./decide/decide-read.ts";
 import type { Denial } from "./decide/denied.ts";
 import { refuseDenied } from "./decide/denied.ts";
 import { withExpiredGroupsNote } from "./decide/expired-groups.ts";
@@ -35,7 +35,8 @@ export async function answerAs(commandDeps: CommandDeps, command: ReadContext): 
   const targets = await readTargets(command);
   if (isRefusal(targets)) return targets;
   const context = { person, now: commandContext.requestedAt, dryRun: false };
-  const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, context, targets));
+  const question = questionOfRead(deps.clusters, invoked, context, targets);
+  const decision = await decideRead(deps.policy(), command.ports.clusters, question);
   if (decision.kind === "deny") return refuseDeniedCommand(commandDeps, command, decision);
   const answer = await filteredAnswer(commandDeps, {
     ...command,

@@ -46,7 +46,7 @@ describe("approvals as they are written", () => {
           kind: "any",
           of: [
             { kind: "votes", count: 1, groups: ["leads"] },
-            { kind: "votes", count: 2, groups: [] },
+            { kind: "votes", count: 2, groups: ["platform", "leads", "sre"], isDefault: true },
           ],
         },
       ],

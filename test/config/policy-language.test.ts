@@ -210,7 +210,7 @@ describe("what the words mean", () => {
       rules: [
         { name: "any", when: { verbs: "get", assurance: "none" }, allow: true },
         { name: "lets", when: { verbs: "scale" }, allow: true },
-        { name: "asks", when: { verbs: "apply" }, approvals: { count: 1 } },
+        { name: "asks", when: { verbs: "apply" }, approvals: { count: 1, from: "anybody in the workspace" } },
         { name: "stops", when: { namespaces: "kube-*" }, deny: "no" },
       ],
     };

@@ -324,6 +324,7 @@ test("a Secret that another object of the change may create is an unknown, and n
 
   assert.match(String(await harmsWith(reader)), /^high cannot-start/);
   assert.deepEqual(await harmsWith(maker, reader), [
+    "high secret-reference: A secret goes into the variables of stock (from Secret stock-db).",
     "low unknown-effect: Deployment stock needs Secret stock-db, which does not exist yet. Another object of this change may create it.",
   ]);
 });

@@ -12,6 +12,7 @@ import { temporaryDirectory } from "../store/samples.ts";
 import { sendCommand } from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { startSampleControllers } from "../support/sample-controllers.ts";
+import { sendManifest } from "../support/send-manifest.ts";
 import { ana, startTestEnv } from "../support/test-env.ts";
 
 function ledger(name: string, whenScaled: string) {
@@ -87,4 +88,17 @@ test("the starting policy for staging", async (t) => {
     await t.test(`${command} needs approval`, async () => {
       assert.match(await dryRun(command), new RegExp(`1 approval from approvers \\(rules? staging-${rule}`));
     });
+
+  await t.test("a new Job needs approval if it uses a Secret, as an old Deployment does", async () => {
+    const applyJob = (variables: readonly object[]): Promise<string> => {
+      const template = {
+        spec: { restartPolicy: "Never", containers: [{ name: "job", image: "busybox:1", env: variables }] },
+      };
+      const job = object("batch/v1", "Job", "shop/once", { spec: { template } });
+      return sendManifest(env, ana, { command: "apply --dry-run", manifest: job });
+    };
+    const pin = { name: "PIN", valueFrom: { secretKeyRef: { name: "bank", key: "pin", optional: true } } };
+    assert.match(await applyJob([]), /would run at once/);
+    assert.match(await applyJob([pin]), /1 approval from approvers \(rules? staging-harm/);
+  });
 });

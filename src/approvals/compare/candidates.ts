@@ -6,15 +6,20 @@ import type { Policy, PolicyRequester, Question, Rule } from "../../core/policy/
 import { addsOrRemovesRelease } from "../../core/records/helm.ts";
 import { recordingVerb } from "../../core/records/recording.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
+import { spellingKey } from "../../core/text/spelling.ts";
 import { combineConditions } from "../policy/condition.ts";
 import { expandQuestion } from "../policy/implied.ts";
 import { matchesAgent } from "../policy/match-agent.ts";
+import { matchName } from "../policy/match-name.ts";
 import { peopleConditions, withVerifiedGroups } from "../policy/match-who.ts";
 import { readsOfFreeText } from "../policy/runs-text.ts";
 import { dependsOnContent, type Verb } from "./conditions.ts";
 
 const fits = (patterns: readonly string[], value: string): boolean =>
   patterns.length === 0 || matchesAnyWildcard(patterns, value);
+
+const mayName = (patterns: readonly string[], name: string): boolean =>
+  patterns.length === 0 || matchName(patterns, name) !== "no";
 
 const isForSystems = ({ system, databases, sql }: Match): boolean => (system ?? databases ?? sql) !== undefined;
 
@@ -45,15 +50,15 @@ export function mayPermit({ effect, match }: Rule, verb: Verb): boolean {
 }
 
 export const appliesInCluster = (match: Match, cluster: Record<"name" | "environment", string>): boolean =>
-  fits(match.clusters, cluster.name) && fits(match.environments, cluster.environment);
+  mayName(match.clusters, cluster.name) && mayName(match.environments, cluster.environment);
 
 /** Maps each rule that may be about the person to whether it surely is. */
 export function rulesForPerson({ rules }: Policy, who: PolicyRequester): ReadonlyMap<Rule, boolean> {
   const question = { verb: "", verbKind: "own", args: {}, who, places: [], risks: [], dryRun: false, now: 0 } as const;
-  const possible = new Set([...who.groups, ...(who.unknownGroups ?? [])]);
+  const possible = new Set([...who.groups, ...(who.unknownGroups ?? [])].map(spellingKey));
   return new Map(
     rules.flatMap((rule) => {
-      if (rule.match.groups.length > 0 && !rule.match.groups.some((name) => possible.has(name))) return [];
+      if (rule.match.groups.length > 0 && !rule.match.groups.some((name) => possible.has(spellingKey(name)))) return [];
       const { onCall: _, beneficiary: __, ...match } = rule.match;
       if (who.agent === undefined && !matchesAgent(match, undefined)) return [];
       const holds = combineConditions(peopleConditions(match, withVerifiedGroups(match, question), false));

@@ -7,6 +7,7 @@ import { agentProblems } from "./agents.ts";
 import { beneficiaryProblems } from "./beneficiary.ts";
 import { breakGlassProblems } from "./break-glass.ts";
 import { ciProblems } from "./ci.ts";
+import { lockoutProblems, withDefaultApprovers } from "./default-approvers.ts";
 import { gateProblems } from "./gate.ts";
 import { healthProblems } from "./health.ts";
 import { incidentProblems } from "./incident.ts";
@@ -51,6 +52,7 @@ export function checkPolicy(facts: PolicyFacts): readonly PolicyProblem[] {
     ...(policy.breakGlass ? longSqlProblems(policy.breakGlass) : []),
     ...agentProblems(facts),
     ...signInProblems(facts),
+    ...lockoutProblems(facts),
   ];
 }
 
@@ -73,11 +75,19 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
     ...waitingProblems(rule, index, facts),
     ...(rule.effect.kind === "deny" ? denialProblems(rule.match, [...path, "when"]) : []),
   ];
-  if (rule.effect.kind !== "approvals") return commonProblems;
-  const { requirement } = rule.effect;
   const approvalsPath = [...path, "approvals"];
+  const check = (one: Rule) => approvalsProblems(one, approvalsPath, facts);
+  return [...commonProblems, ...withDefaultApprovers(rule, approvalsPath, facts, check)];
+}
+
+function approvalsProblems(
+  rule: Rule,
+  approvalsPath: PolicyProblem["path"],
+  facts: PolicyFacts,
+): readonly PolicyProblem[] {
+  if (rule.effect.kind !== "approvals") return [];
+  const { requirement } = rule.effect;
   return [
-    ...commonProblems,
     ...needProblems(requirement, approvalsPath, { groups: facts.policy.groups, requesters: rule.match.groups }),
     ...reasonProblems(requirement.reasonToAsk, [...approvalsPath, "reasonToAsk"]),
     ...reasonProblems(requirement.reasonToApprove, [...approvalsPath, "reasonToApprove"]),

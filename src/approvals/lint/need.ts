@@ -2,6 +2,7 @@
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
 import { asHumanId } from "../../core/ids.ts";
+import { asksWorkspace } from "../../core/policy/approvers.ts";
 import { withNestedGroups, withParentGroups } from "../../core/policy/groups.ts";
 import type { GroupConfig, Need, Requirement } from "../../core/policy/policy.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -153,16 +154,12 @@ function groupVoters(groups: readonly GroupConfig[], need: Need): readonly Voter
     for (const source of [group.slackUserGroup ?? [], group.idpGroups ?? []].flat())
       for (let index = 0; index < max; index += 1) joinAll(`member ${index} of ${source}`);
   }
-  if (asksAnybody(need)) for (let index = 0; index < max; index += 1) join(`anybody ${index}`, null);
+  if (asksWorkspace(need)) for (let index = 0; index < max; index += 1) join(`anybody ${index}`, null);
   return [...people].map(([member, memberships]) => ({ human: asHumanId(member), groups: [...memberships] }));
 }
 
 function maxPeople(need: Need): number {
   return need.kind === "votes" ? need.count : need.of.reduce((sum, part) => sum + maxPeople(part), 0);
-}
-
-function asksAnybody(need: Need): boolean {
-  return need.kind === "votes" ? need.groups.length === 0 : need.of.some(asksAnybody);
 }
 
 function formatGroupSizes(names: readonly GroupName[], groups: readonly GroupConfig[]): string {

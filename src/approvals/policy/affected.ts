@@ -4,10 +4,11 @@ import { getOwn } from "../../core/get-own.ts";
 import { type AffectedPlace, placeKey } from "../../core/policy/affected.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
-import { placeInNamespaces } from "./in-namespaces.ts";
+import { spellingKey } from "../../core/text/spelling.ts";
+import { placeAtClaims, placeInNamespaces } from "./in-namespaces.ts";
 
 export function affectedPlaces({ verbKind, places, affects }: Question): readonly AffectedPlace[] {
-  if (verbKind !== "change") return [];
+  if (verbKind !== "change") return places.flatMap(placeAtClaims);
   const listed = affects === undefined ? [] : [...new Set(places.map(placeKey))].flatMap((key) => affects[key] ?? []);
   return [...[...places, ...listed].flatMap(placeInNamespaces), ...listed];
 }
@@ -63,11 +64,13 @@ export function distinctPlaces({ rules, freezes }: Policy, places: readonly Affe
   const matches = [...rules, ...freezes].map(({ match }) => match);
   const seesAll = matches.some((match) => match.args.target || /\b(?:places?|args)\b/.test(match.if?.expression ?? ""));
   if (seesAll || freezes.some(({ narrow }) => narrow !== undefined)) return places;
-  const keys = [...new Set(matches.flatMap((match) => [...Object.keys(match.labels), ...(match.withoutLabels ?? [])]))];
+  const named = matches.flatMap((match) => [...Object.keys(match.labels), ...(match.withoutLabels ?? [])]);
+  const keys = new Set(named.map(spellingKey));
   const patterns = matches.map(({ names }) => names).filter((names) => names.length > 0);
   const groups = Map.groupBy(places, ({ name, labels, ...rest }) => {
     const fits = name && patterns.map((names) => matchesAnyWildcard(names, name));
-    return JSON.stringify([rest, fits, keys.map((key) => labels[key])]);
+    const compared = keys.size === 0 ? [] : Object.entries(labels).filter(([key]) => keys.has(spellingKey(key)));
+    return JSON.stringify([rest, fits, compared]);
   });
   return [...groups.values()].flatMap((group) => group.slice(0, 1));
 }

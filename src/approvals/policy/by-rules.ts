@@ -1,5 +1,6 @@
 // Decides one question by the rules that match it. The first kind of denial that applies is the answer.
 
+import { hasDefaultApprovers, openToWorkspace, wholeWorkspace } from "../../core/policy/approvers.ts";
 import type { Decision, Freeze, Policy, Question, Rule } from "../../core/policy/policy.ts";
 import { dependsOnExpiredGroups } from "./expired-groups.ts";
 import { findFreeze } from "./find-freeze.ts";
@@ -114,8 +115,10 @@ function checkNotFrozen(facts: Facts, freeze: Freeze | undefined): Decision | nu
 }
 
 /** Nothing denies the question, so the rules in force say which approvals it needs. */
-function decideApprovals({ question, origin, matches, shared }: Facts): Decision {
-  const deciding = matches.applying.map(({ rule }) => rule).filter((rule) => countsAnywhere(rule, matches));
+function decideApprovals({ policy, question, origin, matches, shared }: Facts): Decision {
+  const counting = matches.applying.map(({ rule }) => rule).filter((rule) => countsAnywhere(rule, matches));
+  const isOpen = policy.workspaceApprovesChange === true && question.verb === "policy apply";
+  const deciding = isOpen ? counting.map(openToWorkspace) : counting;
   const requirement = combinedRequirement(deciding);
   if (requirement === null && origin === undefined && alwaysNeedApproval.has(question.verb))
     return { kind: "deny", code: "denied-by-policy", rule: "", reason: formatNeedsApproval(question.verb), ...shared };
@@ -125,8 +128,14 @@ function decideApprovals({ question, origin, matches, shared }: Facts): Decision
 
   const approvalRules = deciding.filter((rule) => rule.effect.kind === "approvals").map((rule) => rule.name);
   if (question.verbKind !== "change") return { ...cannotWaitDenial(question, approvalRules), ...shared };
+
+  const lacking = policy.groups.length === 0 ? deciding.find(hasDefaultApprovers) : undefined;
+  if (lacking !== undefined)
+    return { kind: "deny", code: "denied-by-policy", rule: lacking.name, reason: noGroupsReason, ...shared };
   return { kind: "approvals", rules: approvalRules, requirement, ...shared };
 }
+
+const noGroupsReason = `Only members of the policy's groups can approve this, and it has none. An admin can add a group, or write “from: ${wholeWorkspace}”.`;
 
 /** Marks a denial that fresh groups might change. */
 function denialFields(

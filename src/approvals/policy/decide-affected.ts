@@ -62,8 +62,10 @@ function withApprovals(policy: Policy, own: Decision, added: ReadonlyMap<string,
   return { kind: "approvals", rules, requirement: { ...requirement, ...caps }, because, policy: own.policy };
 }
 
-const formatEffect = (place: AffectedPlace): string =>
-  `also ${place.operation === "delete" ? "deletes" : "affects"} ${describeAffected(place)}`;
+function formatEffect(place: AffectedPlace): string {
+  if (place.claims !== undefined && place.original !== undefined) return `concerns ${describeAffected(place)}`;
+  return `also ${place.operation === "delete" ? "deletes" : "affects"} ${describeAffected(place)}`;
+}
 
 /** It leaves out the rule's conditions, which would spell the name and the labels of a hidden object. */
 function reasonNode(rule: string, place: AffectedPlace): Because {

@@ -7,6 +7,7 @@ import { type Expression, type Outcome, readExpression, type Values } from "../c
 import { type PersonName, readsSubject, testedGroups, testedSchedules } from "../cel/groups.ts";
 import { type Condition, yesOrNo } from "./condition.ts";
 import { isSubjectUnknown } from "./match-who.ts";
+import { respellQuestion } from "./respell.ts";
 
 /** Maximum estimated steps for one rule on one question. A step takes about a microsecond. */
 const maxSteps = 200_000;
@@ -15,8 +16,21 @@ const searchSteps = 2_000;
 
 type PerPlace = (index: number) => readonly Condition[];
 
-/** An expression that does not read `place` is evaluated only once. */
+/** An expression is undecided where its result depends on the letter case or the punctuation of a name. */
 export function ifConditions(match: Match, question: Question): PerPlace {
+  const asWritten = evaluateIf(match, question);
+  const respelled = match.if === undefined ? null : respellQuestion(question, match.if.expression);
+  if (respelled === null) return asWritten;
+
+  const otherwise = evaluateIf(match, respelled);
+  return (index) =>
+    asWritten(index).map((condition) =>
+      otherwise(index).every(({ holds }) => holds === condition.holds) ? condition : { ...condition, holds: "open" },
+    );
+}
+
+/** An expression that does not read `place` is evaluated only once. */
+function evaluateIf(match: Match, question: Question): PerPlace {
   const cel = match.if;
   if (cel === undefined) return () => [];
   const parsed = readExpression(cel.expression);

@@ -8,27 +8,33 @@ import type { Place } from "../../core/policy/policy.ts";
 import { namesSystemVerbs } from "../../core/policy/rule-verbs.ts";
 import { sqlTraits } from "../../core/records/sql.ts";
 import { approvalService } from "../../core/records/statement.ts";
-import { matchesAnyWildcard, matchesWildcard } from "../../core/text/glob.ts";
-import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
+import { type Condition, type ConditionResult, makeCondition, yesOrNo } from "./condition.ts";
+import { matchLabel, matchName } from "./match-name.ts";
 import { databaseConditions, namesDatabases } from "./match-sql.ts";
 
 const roleBinding = "rolebinding.rbac.authorization.k8s.io";
+
+/** Objects whose names differ in punctuation are common, and no file can tell which of them is meant. */
+const matchExactly: typeof matchName = (patterns, name) => yesOrNo(matchesAnyWildcard(patterns, name));
+
+const opposite: Readonly<Partial<Record<ConditionResult, ConditionResult>>> = { yes: "no", no: "yes" };
 
 export function placeConditions(match: Match, place: Place): readonly Condition[] {
   const conditions: Condition[] = [];
   const isScope = place.name === "";
   const areLabelsUnknown = isScope || place.labelsKnown === false;
-  const check = (label: string, patterns: readonly string[], actual: string) => {
+  const check = (label: string, patterns: readonly string[], actual: string, compare = matchExactly) => {
     if (patterns.length === 0) return;
     const isUnknown = actual === "" && (isScope || place.system !== undefined);
-    const holds = isUnknown && !patterns.includes("*") ? "open" : yesOrNo(matchesAnyWildcard(patterns, actual));
+    const holds = isUnknown && !patterns.includes("*") ? "open" : compare(patterns, actual);
     const condition = makeCondition(label, isUnknown ? "any" : actual || "none", patterns, holds);
     conditions.push(isUnknown && label === "namespace" ? { ...condition, lacks: label } : condition);
   };
   if (place.system !== sqlTraits.system || !namesDatabases(match)) conditions.push(...systemConditions(match, place));
   conditions.push(...databaseConditions(match, place));
-  check("cluster", match.clusters, place.cluster);
-  check("environment", match.environments, place.environment);
+  check("cluster", match.clusters, place.cluster, matchName);
+  check("environment", match.environments, place.environment, matchName);
   if (place.isInEveryNamespace && match.namespaces.length > 0 && !match.namespaces.includes("*")) {
     conditions.push(makeCondition("namespace", "all", match.namespaces, "open"));
     // In each of them it does what a RoleBinding does.
@@ -40,12 +46,12 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
   check("name", match.names, place.name);
   for (const [label, value] of Object.entries(match.labels)) {
     const actual = getOwn(place.labels, label);
-    const holds = areLabelsUnknown ? "open" : yesOrNo(actual !== undefined && matchesWildcard(value, actual));
+    const holds = areLabelsUnknown ? "open" : matchLabel(place.labels, label, value);
     conditions.push(makeCondition(`label ${label}`, areLabelsUnknown ? "any" : (actual ?? "none"), [value], holds));
   }
   for (const label of match.withoutLabels ?? []) {
     const actual = getOwn(place.labels, label);
-    const holds = areLabelsUnknown ? "open" : yesOrNo(actual === undefined);
+    const holds = areLabelsUnknown ? "open" : (opposite[matchLabel(place.labels, label, "*")] ?? "open");
     conditions.push({
       description: `label ${label}: ${areLabelsUnknown ? "any" : (actual ?? "none")}; the rule asks for none`,
       holds,
@@ -74,12 +80,7 @@ function systemConditions(
     return [{ description: `system: ${system}; the rule names none of its verbs`, holds: "open" }];
   if (patterns !== undefined)
     return [
-      makeCondition(
-        "system",
-        actual ?? "none",
-        patterns,
-        yesOrNo(actual !== undefined && matchesAnyWildcard(patterns, actual)),
-      ),
+      makeCondition("system", actual ?? "none", patterns, actual === undefined ? "no" : matchName(patterns, actual)),
     ];
   if (system === undefined || namesPlugin(verbs, system)) return [];
   return [{ description: `system: ${system}; the rule names none`, holds: "open" }];

@@ -3,8 +3,8 @@
 import type { Match } from "../../core/policy/match.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import { isDatabaseVerb, type SqlKind, sqlKinds, sqlTraits } from "../../core/records/sql.ts";
-import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
+import { matchName } from "./match-name.ts";
 
 /** Such a rule was written with databases in mind, so it needs no `system`. */
 export const namesDatabases = ({ system, databases, verbs }: Match): boolean =>
@@ -12,7 +12,7 @@ export const namesDatabases = ({ system, databases, verbs }: Match): boolean =>
 
 export function databaseConditions({ databases, sql: kinds }: Match, { system, name, sql }: Place): Condition[] {
   const actual = system === sqlTraits.system ? name || "any" : "none";
-  const isNamed = yesOrNo(system === sqlTraits.system && matchesAnyWildcard(databases ?? [], name));
+  const isNamed = system === sqlTraits.system ? matchName(databases ?? [], name) : "no";
   const isKind = yesOrNo(sql !== undefined && kinds?.includes(sql.kind) === true);
   return [
     ...(databases ? [makeCondition("database", actual, databases, actual !== "none" && !name ? "open" : isNamed)] : []),

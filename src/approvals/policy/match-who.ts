@@ -1,12 +1,15 @@
 // Evaluates a rule's conditions on the requester, the beneficiary, the verb, its arguments and its risks.
 
+import { accountPrefix } from "../../core/account.ts";
 import { getOwn } from "../../core/get-own.ts";
 import type { GroupName } from "../../core/ids.ts";
 import { assurances, parseSubject } from "../../core/person.ts";
 import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
+import { hasMisspelling } from "../../core/text/spelling.ts";
 import { type Condition, type ConditionResult, makeCondition, moreCertainMatch, yesOrNo } from "./condition.ts";
+import { hasOtherSpelling } from "./match-name.ts";
 import { normalizeArgument } from "./normalize-argument.ts";
 
 /** A rule that names only the verb's intent can restrict the verb, but never allow it. */
@@ -31,22 +34,22 @@ export function commandConditions(match: Match, question: Question): readonly Co
     const expected = repositories.map((repository) => repository.toLowerCase());
     add("repository", actual ?? "none", repositories, actual !== undefined && matchesAnyWildcard(expected, actual));
   }
-  for (const [argument, values] of Object.entries(match.args)) {
-    const actual = getOwn(question.args, argument);
-    if (
-      question.unknownArgs?.includes(argument) ||
-      (argument === "target" && mayStartWith(values, question.targetStart))
-    )
-      conditions.push(makeCondition(`argument ${argument}`, "any", values, "open"));
-    else
-      add(
-        `argument ${argument}`,
-        actual ?? "not given",
-        values,
-        actual !== undefined && matchesArgument(argument, values, actual),
-      );
-  }
+  for (const [argument, values] of Object.entries(match.args))
+    conditions.push(argumentCondition(argument, values, question));
   return conditions;
+}
+
+function argumentCondition(argument: string, values: readonly string[], question: Question): Condition {
+  const label = `argument ${argument}`;
+  if (question.unknownArgs?.includes(argument) || (argument === "target" && mayStartWith(values, question.targetStart)))
+    return makeCondition(label, "any", values, "open");
+
+  const actual = getOwn(question.args, argument);
+  if (actual === undefined) return makeCondition(label, "not given", values, "no");
+  if (matchesArgument(argument, values, actual)) return makeCondition(label, actual, values, "yes");
+
+  const isName = namingArguments.includes(argument) || (argument === "name" && question.verb === "exec");
+  return makeCondition(label, actual, values, isName && hasMisspelling(values, actual) ? "open" : "no");
 }
 
 function riskConditions({ risks, newRisks = [], newRisksExcept }: Match, question: Question): readonly Condition[] {
@@ -68,6 +71,9 @@ function mayStartWith(patterns: readonly string[], start: string | undefined): b
   const fixed = patterns.map((pattern) => pattern.split("*")[0] ?? "");
   return start !== undefined && fixed.some((text) => text.startsWith(start) || start.startsWith(text));
 }
+
+/** The arguments whose values are names from the configuration. */
+const namingArguments: readonly string[] = ["cluster", "database", "instance", "query", "role", "runbook"];
 
 function matchesArgument(argument: string, values: readonly string[], actual: string): boolean {
   const normalized = values.map((value) => normalizeArgument(argument, value));
@@ -131,7 +137,8 @@ function whoConditions(match: PersonMatch, who: PolicyRequester, subjectLabel: s
 /** Membership is unknown if the person has not signed in, or the sign-in has expired. */
 function groupCondition(groups: Match["groups"], who: PolicyRequester, subjectLabel: string): Condition {
   const unknown = unknownMemberships(groups, who);
-  const holds = overlap(groups, who.groups) ? "yes" : unknown.length > 0 ? "unlinked" : "no";
+  const otherwise = () => (hasOtherSpelling(groups, [...who.groups, ...(who.unknownGroups ?? [])]) ? "open" : "no");
+  const holds = overlap(groups, who.groups) ? "yes" : unknown.length > 0 ? "unlinked" : otherwise();
   const actual =
     holds === "unlinked"
       ? `${namesOrNone(who.groups)}; not known for ${namesOrNone(unknown)}`
@@ -151,6 +158,9 @@ function subjectCondition(subjects: readonly string[], who: PolicyRequester, sub
   const actual = [who.userId, who.subject ?? ""].filter((name) => name !== "");
   const isNamed = overlap(subjects, actual);
   const mayMatch = mayBeNamedSubject(subjects, who);
+  const accounts = actual.filter((name) => name.startsWith(accountPrefix));
+  if (!isNamed && hasOtherSpelling(subjects, accounts))
+    return makeCondition(subjectLabel, namesOrNone(actual), subjects, "open");
   return makeCondition(
     subjectLabel,
     `${namesOrNone(actual)}${mayMatch ? ", not signed in" : ""}`,
@@ -174,7 +184,7 @@ function onCallResult(
 ): ConditionResult {
   if (schedules === undefined) return "open";
   if (overlap(expected, schedules)) return "yes";
-  return overlap(expected, unknownSchedules) ? "open" : "no";
+  return overlap(expected, unknownSchedules) || hasOtherSpelling(expected, schedules) ? "open" : "no";
 }
 
 const assuranceNames = {

@@ -1,17 +1,12 @@
 // Merges several approval requirements into one that satisfies each of them.
 
+import { mapVotes } from "../../core/policy/approvers.ts";
 import type { ReasonRule } from "../../core/policy/match.ts";
 import { pings } from "../../core/policy/pings.ts";
 import type { Defaulted, Need, Requirement, Rule, VoteConditions } from "../../core/policy/policy.ts";
 import { bothNeeds } from "../quorum/both-needs.ts";
 import { eachNeed } from "../quorum/each-need.ts";
-import {
-  hasSameConditions,
-  mapVotes,
-  voteConditionsOf,
-  votesIn,
-  withVoteConditions,
-} from "../quorum/vote-conditions.ts";
+import { hasSameConditions, voteConditionsOf, votesIn, withVoteConditions } from "../quorum/vote-conditions.ts";
 import {
   impliesConditions,
   pickSharedConditions,

@@ -65,8 +65,14 @@ function withConditions(votes: Votes, cast: VoteConditions | undefined): Votes {
   return cast === undefined ? votes : { ...votes, cast };
 }
 
-function toVotes({ groups }: Votes, count: number, distinctGroups: number): Votes {
-  return { kind: "votes", count, groups, ...(distinctGroups > 1 ? { distinctGroups } : {}) };
+function toVotes({ groups, isDefault }: Votes, count: number, distinctGroups: number): Votes {
+  return {
+    kind: "votes",
+    count,
+    groups,
+    ...(isDefault && { isDefault }),
+    ...(distinctGroups > 1 ? { distinctGroups } : {}),
+  };
 }
 
 /**
@@ -135,8 +141,9 @@ function castKey({ cast }: Votes): readonly string[] {
   return cast === undefined ? [] : [voteConditionsKey(cast)];
 }
 
-function groupKey({ groups }: Votes): string {
-  return JSON.stringify([...new Set(groups)].sort());
+/** A rule without `from` needs people of its own, also beside a rule that happens to name every group. */
+function groupKey({ groups, isDefault }: Votes): string {
+  return `${JSON.stringify([...new Set(groups)].sort())}${isDefault ? " by default" : ""}`;
 }
 
 /** A key that is equal for needs that differ only in an order that does not matter. */

@@ -62,7 +62,7 @@ export function isByRemovedKey({ choice, passkey }: Vote, eligibility: Eligibili
 
 export const removedKeyReason = "approved with a passkey that was removed since";
 export const groupsExpiredReason = "must sign in again, since their group membership expired";
-const notInGroupReason = "is no longer in a group that can approve it";
+export const notInGroupReason = "is no longer in a group that can approve it";
 
 /** Returns why the approval does not count, or null. All votes of the requirement must have the same conditions. */
 function invalidApprovalReason(request: RequestWithRequirement, vote: Vote, eligibility: Eligibility): string | null {

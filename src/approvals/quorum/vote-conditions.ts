@@ -5,14 +5,10 @@ import { asGroupName, type GroupName } from "../../core/ids.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
 import { distinctBy } from "../../core/lists.ts";
+import { mapVotes } from "../../core/policy/approvers.ts";
 import type { Need, Requirement, VoteConditions } from "../../core/policy/policy.ts";
 
 type Votes = Extract<Need, { kind: "votes" }>;
-
-/** The need with each of its votes changed. */
-export function mapVotes(need: Need, change: (votes: Votes) => Votes): Need {
-  return need.kind === "votes" ? change(need) : { ...need, of: need.of.map((part) => mapVotes(part, change)) };
-}
 
 export function votesIn(need: Need): readonly Votes[] {
   return need.kind === "votes" ? [need] : need.of.flatMap(votesIn);

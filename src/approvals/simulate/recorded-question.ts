@@ -23,10 +23,12 @@ function withoutUntypedValues<Q extends Pick<Question, "implied">>(question: Q):
 
 const maxRecorded = 100;
 
+const withoutNames = ({ claims: _, ...place }: AffectedPlace): AffectedPlace => ({ ...place, name: "", labels: {} });
+
 /** Hidden objects, and all after the first hundred, are recorded as their kind and namespace. */
 function recordedPlaces(places: readonly AffectedPlace[]): readonly AffectedPlace[] {
   const kept = places
-    .map((place, index) => (place.isHidden || index >= maxRecorded ? { ...place, name: "", labels: {} } : place))
+    .map((place, index) => (place.isHidden || index >= maxRecorded ? withoutNames(place) : place))
     .map((place) => (place.isNamespaceHidden ? { ...place, namespace: null } : place));
   return distinctBy(kept, placeKey);
 }

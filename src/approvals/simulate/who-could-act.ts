@@ -1,12 +1,11 @@
 // Finds out whether the people in the groups could ask for what the rules allow, and give the approvals.
 
-import type { Config } from "../../core/config/config.ts";
 import { asHumanId, type GroupName } from "../../core/ids.ts";
 import { distinctBy } from "../../core/lists.ts";
 import { parseSubject } from "../../core/person.ts";
 import { withParentGroups } from "../../core/policy/groups.ts";
 import type { Match } from "../../core/policy/match.ts";
-import type { Decision, Need, PolicyRequester, Requirement, Rule } from "../../core/policy/policy.ts";
+import type { Decision, Need, Policy, PolicyRequester, Requirement, Rule } from "../../core/policy/policy.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { requiresSignIn } from "../policy/match-who.ts";
 import { decidePolicy } from "../policy/policy.ts";
@@ -17,7 +16,12 @@ import { demandsTwoProofs, insistsOnSignIn, modesOpenTo } from "../quorum/passke
 import { solveNeed } from "../quorum/quorum.ts";
 import { listVoteModes, votesIn } from "../quorum/vote-conditions.ts";
 
-type Settings = Pick<Config, "policy" | "identity" | "onCall">;
+/** The parts of the configuration that say who may act. */
+export interface Settings {
+  readonly policy: Policy;
+  readonly identity: { readonly provider: { readonly issuer: string } } | null;
+  readonly onCall: { readonly schedules: readonly { readonly name: string }[] };
+}
 
 /**
  * The Slack member ids of the active people in each group, by its name: its `members` and those of its Slack user group.

@@ -17,7 +17,8 @@ import {
 } from "../../app/stored-policy.ts";
 import { policyText } from "../../changes/display/policy.ts";
 import { normalizeApprovedParts } from "../../config/approved-sections.ts";
-import { isConfigErrors, withPolicy } from "../../config/load.ts";
+import { isConfigErrors, refuseObjections, withPolicy } from "../../config/load.ts";
+import { renderConfigErrors } from "../../config/problem.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { findReplacedCluster } from "../../core/policy/replaced-cluster.ts";
 import { parseIdentities, type ReplacedCluster } from "../../core/records/cluster-identity.ts";
@@ -63,6 +64,8 @@ export async function acceptPolicy(context: AcceptContext, input: string): Promi
     return nothingToAcceptRefusal(`${input} is not the whole digest of the configuration file as it is now.`);
   const differences = await policyDifferences(context);
   if (differences.length === 0) return { kind: "done", message: "The file matches the accepted settings already." };
+  const offered = refuseObjections(config);
+  if (isConfigErrors(offered)) throw new Error(renderConfigErrors(offered));
   const pendingRefusal = await checkNonePending(context, "policy");
   if (pendingRefusal !== null) return pendingRefusal;
   return submitAcceptance(context, {

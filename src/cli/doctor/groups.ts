@@ -29,7 +29,9 @@ export function votingGroups({ rules }: Config["policy"]): Set<GroupName> {
 }
 
 function needGroups(need: Need): readonly GroupName[] {
-  return need.kind === "votes" ? need.groups : need.of.flatMap(needGroups);
+  if (need.kind !== "votes") return need.of.flatMap(needGroups);
+  // Without `from`, no single group is needed.
+  return need.isDefault ? [] : need.groups;
 }
 
 async function checkGroup({ slack }: CheckContext, group: GroupConfig, isApproverGroup: boolean): Promise<Finding> {

@@ -68,7 +68,7 @@ function missingRuleFindings(
 function findApproverGroups(rules: readonly Rule[]): readonly string[] | undefined {
   return rules
     .flatMap(({ effect }) => (effect.kind === "approvals" ? [effect.requirement.need] : []))
-    .flatMap((need) => (need.kind === "votes" && need.groups.length > 0 ? [need.groups] : []))[0];
+    .flatMap((need) => (need.kind === "votes" && !need.isDefault && need.groups.length > 0 ? [need.groups] : []))[0];
 }
 
 function formatGroups(key: string, groups: readonly string[] = []): string {

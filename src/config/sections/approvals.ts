@@ -3,6 +3,7 @@
 import * as s from "../../core/config/settings.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
+import { wholeWorkspace } from "../../core/policy/approvers.ts";
 import { pings } from "../../core/policy/pings.ts";
 import type { Need, Policy, Requirement } from "../../core/policy/policy.ts";
 import { exactlyOne } from "../checks.ts";
@@ -24,7 +25,9 @@ const needs = s.kind<readonly Need[]>(
 
 const needSettings = {
   count: s.whole("How many people must approve.", countRange),
-  from: groups("Groups. The approvers must be in one of these. Default: anybody in the workspace."),
+  from: groups(
+    `Groups. The approvers must be in one of these. \`${wholeWorkspace}\` lets every full member of the Slack workspace approve. Default: all groups of this file.`,
+  ),
   distinctGroups: s.whole("The approvers must come from at least this many different groups of `from`.", {
     minimum: 2,
     maximum: 20,

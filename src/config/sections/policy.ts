@@ -4,6 +4,7 @@ import * as s from "../../core/config/settings.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { Assurance } from "../../core/person.ts";
+import { resolveApprovers } from "../../core/policy/approvers.ts";
 import type { Calendar, Freeze, GroupConfig, Policy, Rule } from "../../core/policy/policy.ts";
 import type { AgentsConfig } from "../../core/records/agent.ts";
 import { checkEndsAfterStart, checkRealDay, exactlyOne } from "../checks.ts";
@@ -157,6 +158,7 @@ export function toPolicy(read: s.ValueOf<typeof policy>, policyContext: PolicyCo
     digest: digestOf(digested as unknown as Json),
     verbs: {},
     ...canonical,
+    rules: canonical.rules.map((entry) => resolveApprovers(entry, groups)),
     ...(atLeast && { agents: { atLeast } }),
   };
 }

@@ -106,6 +106,20 @@ export interface Config {
   readonly agents: AgentsConfig | null;
   /** Names in the policy that match nothing, each with its line and a suggestion. Absent: none. */
   readonly warnings?: readonly string[];
+  /** The errors that keep the file from being accepted, although a store that holds it still starts. Absent: none. */
+  readonly objections?: readonly ConfigError[];
+}
+
+export interface ConfigError {
+  readonly file: string;
+  /** Counted from 1. */
+  readonly line: number;
+  /** A path such as `policy.rules[3].when.verbs[0]`, or "" for the file as a whole. */
+  readonly path: string;
+  /** The value that was found, as shortened JSON. "" if something is missing. */
+  readonly actual: string;
+  /** One sentence: what is wrong and what would be right. */
+  readonly message: string;
 }
 
 /** How long the content of finished requests and audit records is kept. */
@@ -398,6 +412,8 @@ export interface PolicyProblem {
   readonly actual?: string;
   /** The policy still loads, with a warning. An example is a name that matches nothing. */
   readonly isWarning?: true;
+  /** A release accepted such policies. So it refuses a file, and a stored policy still loads. */
+  readonly isObjection?: true;
 }
 
 /** A pure function. The policy may be loaded if the result holds only warnings. */

@@ -22,6 +22,8 @@ export function describeAffected(place: AffectedPlace): string {
   if (place.isInEveryNamespace) return `rights in every namespace ${where}`;
   if (kind === "namespace" && namespace !== null)
     return place.operation === "delete" ? `everything ${where}` : `the Namespace ${name} on ${cluster}`;
+  if (place.claims !== undefined && place.original !== undefined)
+    return `the volume ${place.original.name}, whose claim ${namespace === null ? "can't be read" : `is ${where}`}`;
   if (kind === "") return `any object ${where}`;
   return name === "" ? `any ${resource} ${where}, which can't be listed` : `${kind.split(".")[0]}/${name} ${where}`;
 }

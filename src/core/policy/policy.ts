@@ -24,7 +24,10 @@ export type Need =
   | {
       readonly kind: "votes";
       readonly count: number;
+      /** Empty: anybody in the workspace. */
       readonly groups: readonly GroupName[];
+      /** The rule has no `from`, so `groups` are all groups of the policy. */
+      readonly isDefault?: true;
       /** The votes must come from at least this many different `groups`. Default: 1. */
       readonly distinctGroups?: number;
       /** The conditions under which these votes must be cast. Absent: those of the whole requirement. */
@@ -180,6 +183,8 @@ export interface Policy {
   readonly freezes: readonly Freeze[];
   /** Group membership is part of the policy, because changing it changes who may do what. */
   readonly groups: readonly GroupConfig[];
+  /** Its groups are too small to approve `policy apply`. For that verb, approvals without `from` count anybody. */
+  readonly workspaceApprovesChange?: true;
   /** Named sets of days. Rules and freezes keep their own copy of the days that they name. */
   readonly calendars?: readonly Calendar[];
   /** Absent: nobody may run anything without its approvals. */

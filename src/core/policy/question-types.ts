@@ -129,6 +129,8 @@ export interface Place {
   readonly moreSessions?: number;
   /** For a ClusterRoleBinding as an affected object. Each rule on `namespaces` restricts it, and none permits it. */
   readonly isInEveryNamespace?: true;
+  /** For a PersistentVolume: its claim before and after a change. A null namespace could not be read, and may be any. */
+  readonly claims?: readonly { readonly namespace: string | null; readonly name: string }[];
 }
 
 /** An object that a write affects besides its own. Without a name it stands for any object of its kind and namespace. */

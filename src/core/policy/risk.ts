@@ -22,7 +22,8 @@ export const riskKinds = {
   "namespace-security": "A namespace's Pod Security labels change.",
   "persistent-volume": "A PersistentVolume with a path on a node.",
   "secret-change": "The contents of a Secret change, or what writes Secrets does.",
-  "secret-reference": "A variable comes to take its value from a Secret, or to copy a secret variable.",
+  "secret-reference":
+    "A container comes to get a Secret, as variables or as files, or a variable to copy a secret one. In a new workload or pod, each use counts.",
   "loads-code": "A variable changes that makes a program load or run other code, such as LD_PRELOAD.",
   "free-command": "A command that somebody wrote runs in a pod. It can read and change all that the container can.",
   // SQL

@@ -1,6 +1,7 @@
 // Gives a plan the risks of the verbs that would make the same difference, such as `loads-code` for a manifest's variable.
 
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
+import { newSecretUseRisks } from "./secret-uses.ts";
 import { furtherEffects } from "../../changes/exceptions.ts";
 import { type Kube, textAt } from "../../core/kube/fields.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -9,14 +10,18 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { listEnvChanges } from "../../kubernetes/env/changes.ts";
-import { envRisks } from "../../kubernetes/env/risks.ts";
+import { loaderRisks } from "../../kubernetes/env/risks.ts";
 import { expansionRisks } from "../../kubernetes/large-expansion.ts";
 import { withForecastRisks } from "./risks.ts";
 
 export function withEffectRisks(plan: Plan, { name, intent }: Pick<AnyAction, "name" | "intent">): Plan {
   const risks = allObjectChanges(plan.changes).flatMap((change) => {
     const verbs = furtherEffects(change, { verbs: [name], intent, text: "" }).map(({ verb }) => verb);
-    return [...new Set(verbs)].flatMap((verb) => risksOfVerb(verb, change));
+    // `set env` finds the uses in its own edit, for which it knows the keys of `envFrom`.
+    const isOwnEdit = name === "set env" && change.before !== null;
+    // A rollback brings back the uses that were approved before.
+    const secrets = isOwnEdit || intent === "rollback" ? [] : newSecretUseRisks(change);
+    return [...secrets, ...[...new Set(verbs)].flatMap((verb) => risksOfVerb(verb, change))];
   });
   return risks.length === 0 ? plan : { ...plan, risks: withForecastRisks(plan.risks, risks) };
 }
@@ -24,7 +29,8 @@ export function withEffectRisks(plan: Plan, { name, intent }: Pick<AnyAction, "n
 function risksOfVerb(verb: string, change: PreviewedChange): readonly RiskFact[] {
   switch (verb) {
     case "set env":
-      return envRisks(listEnvChanges(change), new Map(), fullName(change.object));
+      // All code of a new workload is new, whatever its variables.
+      return change.before === null ? [] : loaderRisks(listEnvChanges(change), fullName(change.object));
     case "expand":
       return expansionRisks(change.object, sizeOf(change.before), sizeOf(change.after));
     default:

@@ -1,9 +1,9 @@
 // Gets the facts that a read would show a person, for code that needs them and not the answer.
 
-import { decidePolicy } from "../../approvals/policy/policy.ts";
 import type { Person } from "../../core/person.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
+import { decideRead } from "../decide/decide-read.ts";
 import { checkEverAllowed } from "../decide/ever-allowed.ts";
 import type { CommandDeps } from "../handling.ts";
 import { pickPorts } from "../plan/prepare.ts";
@@ -33,7 +33,7 @@ export async function observeRead(
   if (isRefusal(readTargets)) return null;
   const now = deps.clock.now();
   const question = questionOfRead(deps.clusters, invoked, { person, now, dryRun: false }, readTargets);
-  if (decidePolicy(deps.policy(), question).kind === "deny") return null;
+  if ((await decideRead(deps.policy(), allPorts.clusters, question)).kind === "deny") return null;
   const commandContext: CommandContext = { person, channelId, requestedAt: now, isShared: false };
   const facts = await action.observe?.(ports, invoked.args, commandContext);
   reads.note(person, action.name, channelId, isRefusal(facts) ? "refused" : "ok");

@@ -1,7 +1,9 @@
 // Ends requests that wait for a group that the policy no longer has, since nobody could approve them.
+// A request that counts anybody's approval is decided again, so that its card says who can approve.
 import { lostGroups } from "../../approvals/lifecycle/lost-groups.ts";
 import type { Digest } from "../../core/json/digest.ts";
 import type { Deps } from "../deps.ts";
+import { mayCountOutsiders, recheckIncidentPowers } from "./powers.ts";
 import { transition } from "./transition.ts";
 
 const pollMs = 5_000;
@@ -29,7 +31,13 @@ export async function watchForLostGroups(deps: Deps, signal: AbortSignal): Promi
 
 async function checkRequests(deps: Deps, signal: AbortSignal): Promise<void> {
   const groups = new Set(deps.policy().groups.map(({ name }) => name));
-  for (const request of await deps.store.requests.list({ states: ["planned", "pending"], limit: maxRequests })) {
+  for (const request of await deps.store.requests.list({
+    states: ["planned", "pending", "approved"],
+    limit: maxRequests,
+  })) {
+    if (!signal.aborted && mayCountOutsiders(deps, request)) await recheckIncidentPowers(deps, request);
+    if (request.state === "approved") continue;
+
     const lost = request.requirement === null ? [] : lostGroups(request.requirement.need, groups);
     if (lost.length === 0 || signal.aborted) continue;
     const message = `the policy no longer has the group ${lost.join(" or ")}: request it again`;

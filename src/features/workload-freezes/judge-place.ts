@@ -22,6 +22,8 @@ export async function judgePlace(subject: Subject, place: AskedPlace): Promise<V
   if (place.name === "" && place.isRelated === true) return judgeUnlisted(subject, place);
   if (place.name === "" || place.cluster === "") return unknown("it may reach anything in the namespace");
   if (place.kind === "namespace") return heldIf(true, "its namespace");
+  const [claim] = place.claims ?? [];
+  if (claim !== undefined) return judgeObject(subject, { ...place, kind: "persistentvolumeclaim", name: claim.name });
   return isLeftAloneByHelm(subject, place) ? free : judgeObject(subject, place);
 }
 

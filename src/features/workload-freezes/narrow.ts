@@ -35,8 +35,8 @@ export async function narrowFreeze(deps: Deps, stored: StoredFreeze, change: Ask
 }
 
 /** Without a name, what the place stands for depends on how it was found. */
-function placeKey({ cluster, system, namespace, kind, name, isRelated, sharesRules }: AskedPlace): string {
-  return JSON.stringify([cluster, system, namespace, kind, name || [isRelated, sharesRules]]);
+function placeKey({ cluster, system, namespace, kind, name, isRelated, sharesRules, claims }: AskedPlace): string {
+  return JSON.stringify([cluster, system, namespace, kind, name || [isRelated, sharesRules], claims]);
 }
 
 /** Only saves reads. A place that is not judged is never free. */

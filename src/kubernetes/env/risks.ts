@@ -14,22 +14,31 @@ const formatNames = (names: readonly string[]): string => formatList(names, 5);
 
 /** They are catalogued, so a rule that matches any risk allows nothing more by them. `object` is a full name. */
 export function envRisks(changes: readonly EnvChange[], known: KeysBySource, object: string): readonly RiskFact[] {
-  const secrets = new Set(changes.flatMap((change) => describeSecretUses(change, known)));
-  const loaders = new Set(changes.flatMap(listLoaders));
-  const risk = (kind: RiskFact["kind"], says: string): RiskFact => ({
-    kind,
-    level: "high",
-    says,
-    object,
-    catalogued: true,
-  });
-  return [
-    ...(secrets.size === 0 ? [] : [risk("secret-reference", `A secret goes into ${formatNames([...secrets])}.`)]),
-    ...(loaders.size === 0 ? [] : [risk("loads-code", `Other code can run through ${formatNames([...loaders])}.`)]),
-  ];
+  const uses = changes.flatMap((change) => listSecretVariables(change, known)).map(({ says }) => says);
+  return [...secretUseRisks(uses, object), ...loaderRisks(changes, object)];
 }
 
-function describeSecretUses(change: EnvChange, known: KeysBySource): readonly string[] {
+/** Each use names what gets a secret, and from where. */
+export function secretUseRisks(uses: readonly string[], object: string): readonly RiskFact[] {
+  if (uses.length === 0) return [];
+  return [risk("secret-reference", `A secret goes into ${formatNames([...new Set(uses)])}.`, object)];
+}
+
+export function loaderRisks(changes: readonly EnvChange[], object: string): readonly RiskFact[] {
+  const loaders = [...new Set(changes.flatMap(listLoaders))];
+  if (loaders.length === 0) return [];
+  return [risk("loads-code", `Other code can run through ${formatNames(loaders)}.`, object)];
+}
+
+function risk(kind: RiskFact["kind"], says: string, object: string): RiskFact {
+  return { kind, level: "high", says, object, catalogued: true };
+}
+
+/** The changed variables that come from a Secret, or copy a secret variable. */
+export function listSecretVariables(
+  change: Pick<EnvChange, "container" | "after" | "changed">,
+  known: KeysBySource,
+): readonly { readonly name: string; readonly says: string }[] {
   const { container, after, changed } = change;
   const secret = new Set<string>();
   const mayBeSecret = (name: string): boolean =>
@@ -41,8 +50,8 @@ function describeSecretUses(change: EnvChange, known: KeysBySource): readonly st
     const copied = referencesIn(text).filter(mayBeSecret);
     if (isReference || copied.length > 0 || isNamedSecret(name, text)) secret.add(name);
     if (!changed.includes(name)) return [];
-    if (isReference) return [`${name} (from ${formatValueFrom(variable)})`];
-    return copied.length === 0 ? [] : [`${name} (a copy of ${formatNames([...new Set(copied)])})`];
+    if (isReference) return [{ name, says: `${name} (from ${formatValueFrom(variable)})` }];
+    return copied.length === 0 ? [] : [{ name, says: `${name} (a copy of ${formatNames([...new Set(copied)])})` }];
   });
 }
 
