@@ -453,7 +453,10 @@ test("a caller of the approval service without a token fails, and no token is sh
 });
 
 test("a public approvals or audit channel is reported, and so are approvers outside a private one", async (t) => {
-  const { doctor, slack } = await house(t);
+  const { doctor, slack } = await house(t, {
+    groups: "  - { name: engineers, members: [U0ANA0001, U0BEN0001, U0CHLOE01] }",
+    rules: "  - { name: changes, when: { actions: change }, approvals: { count: 1, from: engineers } }",
+  });
   await slack.as("U0BEN0001").leave("#platform-approvals");
   slack.setChannel("#countersign-audit", { kind: "public" });
   const { out } = await doctor();
