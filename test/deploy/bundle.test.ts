@@ -81,6 +81,7 @@ test("threads and what is loaded late work in a folder without packages", async 
       ...["prometheus.0.nmae", "alertmanager.0.nmae", "jaeger.0.nmae", "grafana.0.nmae"],
     ],
     stored: true,
+    refusesBackup: true,
     kinds: ["ConfigMap"],
     shifts: 1,
     credentials: ["github"],

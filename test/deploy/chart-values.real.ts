@@ -87,7 +87,7 @@ test("Helm installs the usual values into a new namespace, before the Secret exi
   const ofPod = (path: string) => read(bot, `.items[0].spec.${path}`);
   assert.deepEqual(await ofPod("containers[*].name"), ["countersign", "tunnel"]);
   assert.deepEqual(await ofPod("initContainers[*].name"), ["copy"]);
-  assert.deepEqual(await ofPod("containers[0].env[6:]"), usual.env);
+  assert.deepEqual(await ofPod("containers[0].env[11:]"), usual.env);
   assert.deepEqual(await ofPod("containers[0].envFrom[*]"), usual.envFrom);
   assert.deepEqual(await ofPod('containers[0].volumeMounts[?(@.name=="plugins")]'), usual.extraVolumeMounts);
   assert.deepEqual(await ofPod("affinity"), [usual.affinity]);
@@ -199,8 +199,8 @@ for (const { name, directory } of releases)
     cpSync(chartDirectory, copy, { recursive: true });
     copyFileSync(join(directory, "values.yaml"), join(copy, "values.yaml"));
     const values = { ...(parse(readFileSync(join(copy, "values.yaml"), "utf8")) as object), ...least };
-    // The first release has no fsGroup.
-    const given = { ...values, fsGroup: 65532 };
+    // The first release has no fsGroup, and the first three have no backups.
+    const given = { backup: { enabled: false }, ...values, fsGroup: 65532 };
     assert.deepEqual(await chart.objects(given, copy), await chart.objects(given));
   });
 

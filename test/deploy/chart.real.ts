@@ -141,8 +141,10 @@ describe("the Helm chart", () => {
           assert.equal(container.securityContext.allowPrivilegeEscalation, false);
           assert.deepEqual(container.securityContext.capabilities, { drop: ["ALL"] });
           const pins = ["COUNTERSIGN_CHECKPOINTS", "COUNTERSIGN_DATABASE_URL_ENV", "COUNTERSIGN_DATA_DIRECTORY"];
+          const ofBackups = ["DIRECTORY", "KEEP", "SCHEDULE", "TIMEOUT_SECONDS", "TIME_ZONE"];
+          const names = ["COUNTERSIGN_CONFIG", ...pins, ...ofBackups.map((name) => `COUNTERSIGN_BACKUP_${name}`)];
           const literal = (container.env ?? []).filter((one) => one.value !== undefined).map(({ name }) => name);
-          assert.deepEqual(literal, container.env === undefined ? [] : ["COUNTERSIGN_CONFIG", ...pins]);
+          assert.deepEqual(literal, container.env === undefined ? [] : names);
         }
       }
       assert.ok(documents.every(({ kind }) => kind !== "Secret"));

@@ -7,6 +7,8 @@ import { openTracing } from "../../src/app/tracing/open.ts";
 import { readVersion } from "../../src/app/version.ts";
 import { readExpression } from "../../src/approvals/cel/expression.ts";
 import { hashRecord } from "../../src/audit/chain.ts";
+import { backUpInThread } from "../../src/cli/backup/in-thread.ts";
+import { databaseConfig } from "../../src/config/sections/database.ts";
 import { checkShape } from "../../src/config/validate.ts";
 import { compileCron } from "../../src/core/cron/wall-clock.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -29,6 +31,9 @@ const [directory = ""] = process.argv.slice(2);
 const silent = { debug() {}, info() {}, warn() {}, error() {} };
 const store = await openStore({ directory, clock: systemClock, random: randomBytes, log: silent, seal: hashRecord });
 await store.transact((tx) => tx.settings.set("halted", true));
+const config = { dataDirectory: directory, database: databaseConfig(undefined), audit: { checkpoints: directory } };
+const order = { config, databaseUrl: null, directory, keep: 1, now: 0 };
+const backup = await backUpInThread(order, new AbortController().signal).catch(String);
 const manifests = openManifests();
 const read = await manifests.read("apiVersion: v1\nkind: ConfigMap\nmetadata: { name: one }\n");
 const calendar = [
@@ -62,6 +67,7 @@ process.stdout.write(
     configuration: checkShape(misshapen),
     misspelt: checkShape(misspelt).problems.map(({ path }) => path.join(".")),
     stored: await store.settings.get("halted"),
+    refusesBackup: backup.includes("is inside the data directory"),
     kinds: isRefusal(read) ? read.message : read.map(({ content }) => content.kind),
     shifts: shifts.kind === "read" ? shifts.occurrences.length : shifts.why,
     credentials: found.map(({ kind }) => kind),
