@@ -38,7 +38,8 @@ test("Guarantee (policy): A file with two spellings of a name is refused, with b
   assert.match(errors, /:2: groups\[1\]\.name: “SRE” differs from “sre” \(groups\[0\]\.name\)/);
 
   const databases = (name: string, environment: string): string => {
-    const entry = (keys: string) => `{ ${keys}, url: "postgres://db/x", logins: { read: { user: r, passwordEnv: DB_READ } } }`;
+    const entry = (keys: string) =>
+      `{ ${keys}, url: "postgres://db/x", logins: { read: { user: r, passwordEnv: DB_READ } } }`;
     return `databases: [${entry("name: order-book, environment: live")}, ${entry(`name: ${name}, environment: ${environment}`)}]`;
   };
   const withDatabases = (text: string): string => errorsIn(file([allowAll], [clusters, text]));

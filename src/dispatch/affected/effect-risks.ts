@@ -1,7 +1,6 @@
 // Gives a plan the risks of the verbs that would make the same difference, such as `loads-code` for a manifest's variable.
 
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
-import { newSecretUseRisks } from "./secret-uses.ts";
 import { furtherEffects } from "../../changes/exceptions.ts";
 import { type Kube, textAt } from "../../core/kube/fields.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -13,6 +12,7 @@ import { listEnvChanges } from "../../kubernetes/env/changes.ts";
 import { loaderRisks } from "../../kubernetes/env/risks.ts";
 import { expansionRisks } from "../../kubernetes/large-expansion.ts";
 import { withForecastRisks } from "./risks.ts";
+import { newSecretUseRisks } from "./secret-uses.ts";
 
 export function withEffectRisks(plan: Plan, { name, intent }: Pick<AnyAction, "name" | "intent">): Plan {
   const risks = allObjectChanges(plan.changes).flatMap((change) => {

@@ -1,6 +1,8 @@
 // Finds the Secrets that a change hands to containers. A new pod is compared with none, so each of its uses is new.
 
 import type { V1Volume } from "@kubernetes/client-node";
+import type { RiskFamily } from "../../approvals/risks/fact.ts";
+import { changedPodSpecs, podSpecsOf } from "../../approvals/risks/pod-specs.ts";
 import { at, type KubeValue, listAt, textAt } from "../../core/kube/fields.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { type Container, containersOf, type PodSpec } from "../../core/kube/pod-security/pod-spec.ts";
@@ -8,8 +10,6 @@ import { changedNames } from "../../kubernetes/env/changes.ts";
 import { listEnvFrom } from "../../kubernetes/env/env-from.ts";
 import { listSecretVariables, secretUseRisks } from "../../kubernetes/env/risks.ts";
 import { listEnv } from "../../kubernetes/env/variables.ts";
-import type { RiskFamily } from "../../approvals/risks/fact.ts";
-import { changedPodSpecs, podSpecsOf } from "../../approvals/risks/pod-specs.ts";
 
 export const newSecretUseRisks: RiskFamily = (change) => {
   const before = podSpecsOf(change.before);
