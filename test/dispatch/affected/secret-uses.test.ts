@@ -60,7 +60,7 @@ test("a use that stays, a rollback, and a Secret that no container gets have no 
   assert.deepEqual(effectsOf("jobs.batch", null, plain), { says: [], setsEnv: [] });
 });
 
-test("the Job of a CronJob has the risk, and sets no variable", () => {
+test("the Job of a CronJob gains no Secret, and sets no variable", () => {
   const { says, setsEnv } = effectsOf("jobs.batch", null, asVariable, "run");
-  assert.deepEqual([says.length, setsEnv], [1, []]);
+  assert.deepEqual([says, setsEnv], [[], []]);
 });
