@@ -79,9 +79,11 @@ export async function startCompany(t: TestContext, slackOptions: Partial<LocalSl
     await slack.waitForConnections(1, 60_000);
   }
 
-  async function follow(page: string, heading: string): Promise<string> {
+  /** `values` has what stands for the page's placeholders, such as `FILE`. */
+  async function follow(page: string, heading: string, values: Record<string, string> = {}): Promise<string> {
     let printed = "";
-    for (const command of commandsUnder(`docs/${page}.md`, heading)) printed += await run(command);
+    for (const command of commandsUnder(`docs/${page}.md`, heading))
+      printed += await run(command.replace(/\b[A-Z]+\b/g, (word) => values[word] ?? word));
     await pushNamedImage(printed);
     return printed;
   }
