@@ -1,5 +1,7 @@
 // Encrypts with a new key what its former keys still decrypt.
 // Sign-ins under way and web sessions end with their key. Recordings can have gigabytes, and are read with the former keys.
+import { mapAt, textAt } from "../core/json/json.ts";
+import { tryJson } from "../core/json/read-json.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
 import { savedContext } from "./applied-releases.ts";
 import { decrypt, type Encoding, type Encryptor, encrypt } from "./encryption.ts";
@@ -66,8 +68,9 @@ export async function encryptAgain(send: Send, formerKeys: readonly Uint8Array[]
 function withNewKey(place: EncryptedColumn, row: Row, { formerKeys, encryptor }: KeyChange): Row | null {
   const { column, encoding = "hex" } = place;
   const stored = String(row.stored);
-  const body = column === "body" ? (JSON.parse(stored) as { readonly encrypted?: string }) : null;
-  const ciphertext = body === null ? stored : (body.encrypted ?? "");
+  // A damaged row has no ciphertext, and stays as it is.
+  const body = column === "body" ? mapAt(tryJson(stored)) : null;
+  const ciphertext = body === null ? stored : textAt(body, "encrypted");
   const context = place.context(String(row.subject));
 
   const text = formerKeys.map((key) => decrypt(context, ciphertext, key, encoding)).find((found) => found !== null);

@@ -13,6 +13,7 @@ import {
   type StoredParts,
   toPlanColumns,
 } from "./plan-columns.ts";
+import { withoutSecretUndos } from "./redaction/suspects.ts";
 import { fromStoredPlan } from "./stored-plan.ts";
 import type { RequestRow } from "./tables.ts";
 
@@ -45,7 +46,7 @@ const origins = new WeakMap<Plan, { readonly read: ReadPlan; readonly neededInpu
 /** Without `secret`, the stored value stays: a key that was lost may be found again. */
 export function toRequestColumns(whole: Request, keys: StoreKeys): Pick<Row, "body"> & Partial<Pick<Row, "secret">> {
   const { request, learned } = takeLearned(whole);
-  const { invocation: _, plan: __, isUnreadable, ...rest } = request;
+  const { invocation: _, plan: __, isUnreadable, ...rest } = withoutSecretUndos(request);
   const { ending, secret } = findUnchanged(request, learned, keys.key) ?? toPlanColumns(request, learned, keys);
   // The cache must not keep what the end of a request erases.
   if (!needsInput(request) && secret !== cache.get(rest.id)?.read.secret) cache.delete(rest.id);

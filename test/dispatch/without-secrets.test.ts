@@ -1,5 +1,5 @@
 // Tests what is redacted in a plan's objects, and that stored digests and the undo stay unchanged.
-import { hasSecretInput } from "../../src/core/records/secret-input.ts";
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
@@ -7,6 +7,7 @@ import type { ObjectRef } from "../../src/core/kube/kube.ts";
 import type { Clusters } from "../../src/core/ports/clusters.ts";
 import type { PreviewedChange } from "../../src/core/records/object-change.ts";
 import { displayedChange, type Plan } from "../../src/core/records/plan.ts";
+import { hasSecretInput } from "../../src/core/records/secret-input.ts";
 import { planDrift } from "../../src/dispatch/plan/drift.ts";
 import { withoutSecrets } from "../../src/dispatch/plan/without-secrets.ts";
 import { knownSecrets } from "../../src/kubernetes/redact-known.ts";

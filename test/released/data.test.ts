@@ -1,11 +1,12 @@
 // Tests that each past release's stored data opens fully, and that its pending work continues.
-import { join } from "node:path";
-import { findInFiles } from "../support/find-in-files.ts";
-import { plantedSecrets, plantSecrets } from "./planted-secrets.ts";
+
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { test } from "node:test";
 import { approve, waitForCardText } from "../support/chat.ts";
+import { findInFiles } from "../support/find-in-files.ts";
 import { ben, chloe } from "../support/test-env.ts";
+import { plantedSecrets, plantSecrets } from "./planted-secrets.ts";
 import { releaseIn, releases } from "./releases.ts";
 import { openSavedDemo } from "./saved-demo.ts";
 import { stories } from "./stories.ts";

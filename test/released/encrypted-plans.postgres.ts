@@ -64,6 +64,10 @@ test("a new key encrypts the plans again", async (t) => {
   const files = await readFiles(here);
   replaceKey(here.data);
 
+  await here.rows(`INSERT INTO leases (name, holder, until) VALUES ('outbox', 'old', ${Date.now() + 3_600_000})`);
+  await assert.rejects(here.open(), /a replica with the old key still runs/);
+  await here.rows("DELETE FROM leases");
+
   const store = await here.open();
   const waiting = await store.requests.list({ states: ["pending"], limit: 100 });
   assert.ok(waiting.length > 0 && waiting.every((request) => request.isUnreadable !== true));

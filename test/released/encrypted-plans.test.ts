@@ -1,13 +1,13 @@
 // Tests that the upgrade leaves no secret of a past release in the store's files, also after a restore or a kill.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { loseKey } from "../store/key-changes.ts";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { verbs } from "../../src/commands/index.ts";
 import { commandText } from "../../src/dispatch/resolve/command-text.ts";
 import { copyKeys, installation } from "../cli/backup/installation.ts";
+import { loseKey } from "../store/key-changes.ts";
 import { approve, requestChange, sendCommand } from "../support/chat.ts";
 import { findInFiles } from "../support/find-in-files.ts";
 import { ownId } from "../support/for-a-time.ts";

@@ -72,6 +72,29 @@ test("a script can't turn row security on again", async () => {
     assert.match(await ask(`--max-rows 6 -- ${text}`), /turns row_security on.*--login-view/s, text);
 });
 
+test("Guarantee (databases): A script that sets a tenant can't copy that tenant's rows and drop the table unnoticed", async () => {
+  const text =
+    "SET LOCAL app.tenant = '1'; CREATE TABLE kept (id int); INSERT INTO kept SELECT id FROM cards; DROP TABLE cards";
+  assert.match(
+    await ask(`--max-rows 6 -- ${text}`),
+    /only one tenant's rows, but deletes all data of.*cards.*--login-view/s,
+  );
+});
+
+test("with a tenant, the result warns of a table that only a routine has read", async () => {
+  const { ended } = await run("--max-rows 0 -- SET LOCAL app.tenant = '1'; DO $$ BEGIN PERFORM count_cards(); END $$");
+  assert.match(ended, /with a warning.*row security on public.cards/s);
+});
+
+test("a card promises no filter for the owner, and no undo of a cascade into hidden rows", async () => {
+  const asOwner = await ask("--dry-run --as-owner --login-view --max-rows 6 -- DELETE FROM cards");
+  assert.match(asOwner, /As shop_app it sees the rows of all tenants/);
+  assert.doesNotMatch(asOwner, /only the rows that row security shows/);
+
+  const cascade = await ask("--dry-run --login-view --max-rows 6 -- DELETE FROM lists WHERE id = 1");
+  assert.match(cascade, /not possible. Row security on public.cards/);
+});
+
 test("a script may turn it off for a table first", async () => {
   const text = "UPDATE cards SET note = note";
   const { ended } = await run(

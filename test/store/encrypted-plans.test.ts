@@ -96,6 +96,16 @@ for (const [place, more] of Object.entries(places))
     assert.deepEqual(findInFiles(directory, secrets), []);
   });
 
+test("Guarantee (secrets): A verdict keeps no undo of another request that spells a hidden value", async (t) => {
+  const commands = [`set env web PARTNER=${random}`, `set env web DB_PASSWORD=${password}`, "set env web LEVEL=info"];
+  const suspects = commands.map((undoCommand) => ({ at: 0, key: "r-other", shownIn: [], undoCommand }));
+  const { directory, read } = await storeWith(t, { ...sample, afterChange: { verdict: { suspects } } });
+
+  const kept = (await read()).afterChange.verdict.suspects.map(({ undoCommand }) => undoCommand);
+  assert.deepEqual(kept, [undefined, undefined, "set env web LEVEL=info"]);
+  assert.deepEqual(findInFiles(directory, secrets), []);
+});
+
 test("a weak password that is also a name changes no title", async (t) => {
   const side = { metadata: { name: "checkout" }, data: { password: "checkout" } };
   const { read, end } = await storeWith(t, withPlan({ changes: [{ ...change, before: side, after: side }] }));

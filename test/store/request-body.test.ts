@@ -1,10 +1,11 @@
 // Tests that the cache of parsed requests gives only what the database has.
-import { readKey } from "../../src/store/keys.ts";
-import { toRequestColumns } from "../../src/store/request-body.ts";
+
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
+import { readKey } from "../../src/store/keys.ts";
+import { toRequestColumns } from "../../src/store/request-body.ts";
 import { random, sampleRequest, temporaryDirectory, temporaryStore } from "./samples.ts";
 
 async function stored(t, request) {

@@ -1,18 +1,22 @@
 // Says in which session SQL runs: its time zone, its role and its settings.
 
 import { type SqlInput, sqlFindingsOf } from "../../core/records/sql.ts";
-import { formatViewer, needsAllRows } from "../../core/sql/row-security.ts";
+import { needsAllRows } from "../../core/sql/row-security.ts";
 import { refreshCommand } from "../../core/sql/session.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 
-export const formatViewInTitle = ({ loginView }: SqlInput): string =>
-  loginView ? ", on only the rows that row security shows" : "";
+export const formatViewInTitle = ({ loginView, asOwner }: SqlInput): string =>
+  loginView && !asOwner ? ", on only the rows that row security shows" : "";
 
 /** The card leads with it. */
 export function loginViewLines(sql: SqlInput): readonly string[] {
+  if (sql.asOwner && !needsAllRows(sql))
+    return [
+      `As ${sql.owner} it sees the rows of all tenants. Only a table that forces row security hides rows from its conditions and copies.`,
+    ];
   if (!sql.loginView) return [];
   return [
-    `It sees only the rows that row security shows to ${formatViewer(sql)}. To its conditions and copies, the other rows don't exist.`,
+    "It sees only the rows that row security shows to the bot's login. To its conditions and copies, the other rows don't exist.",
   ];
 }
 

@@ -41,6 +41,7 @@ import { checkScopes } from "./scopes.ts";
 import { checkSecretReader } from "./secret-reader.ts";
 import { checkStore } from "./store.ts";
 import { checkSystemRules, checkSystems } from "./systems.ts";
+import { checkVacuum } from "./vacuum.ts";
 import { checkWatches, checkWatchRules } from "./watches.ts";
 import { checkWebhook } from "./webhook.ts";
 import { checkWorkloads } from "./workloads.ts";
@@ -96,6 +97,7 @@ export const checks: readonly (readonly [what: string, check: Check, ...parts: D
   ["data directory", checkStore, "directories"],
   ["database", checkDatabase, "store"],
   ["keys", checkKeys, "store"],
+  ["old copies in the store", checkVacuum, "store"],
   ["queue", checkQueue, "store"],
   ["checkpoints", checkCheckpoints, "directories"],
   ["backups", checkBackups, "directories", "store"],

@@ -21,7 +21,7 @@ export function writeSettings(session: SqlSession): SqlSettings {
   return { row_security: "on", ...sessionSettings(session) };
 }
 
-export const formatViewer = ({ asOwner, owner }: SqlSession): string => (asOwner && owner) || "the bot's login";
+const formatViewer = ({ asOwner, owner }: SqlSession): string => (asOwner && owner) || "the bot's login";
 
 /** `line` is null if no statement of the text was running. */
 export function formatFiltered(table: string, line: number | null): string {
@@ -33,11 +33,11 @@ export function formatFiltered(table: string, line: number | null): string {
 export const refuseFiltered = (message: string): Refusal =>
   withCause("row-security", refuse("sql-refused", message, "If you mean only the visible rows, add --login-view."));
 
-/** An undo and the rest of batches keep the role of their first request. */
-export function mayAddAsOwner({ allowAsOwner }: DatabaseEntry, sql: SqlInput): boolean {
-  const keepsRole = sql.savedRows !== undefined || sql.batches?.continues !== undefined;
-  return allowAsOwner === true && !sql.asOwner && !keepsRole;
-}
+/** An undo and the rest of batches keep the role and the settings of their first request. */
+const keepsSession = (sql: SqlInput): boolean => sql.savedRows !== undefined || sql.batches?.continues !== undefined;
+
+export const mayAddAsOwner = ({ allowAsOwner }: DatabaseEntry, sql: SqlInput): boolean =>
+  allowAsOwner === true && !sql.asOwner && !keepsSession(sql);
 
 export function formatWaysOn(entry: DatabaseEntry, sql: SqlInput): string {
   const view = `If you mean only the rows that ${formatViewer(sql)} sees`;
@@ -48,7 +48,7 @@ export function formatWaysOn(entry: DatabaseEntry, sql: SqlInput): string {
     return `Admin: change the entry of ${sql.name}.${asOwner} ${view}, set “loginView: true”.`;
   }
 
-  const tenant = entry.settings?.find(isOfApplication);
+  const tenant = keepsSession(sql) || setsTenant(sql) ? undefined : entry.settings?.find(isOfApplication);
   const ways: string[] = [];
   if (mayAdd) ways.push(`Add --as-owner to run it ${owner}.`);
   if (tenant !== undefined) ways.push(`For the rows of one tenant, begin with SET LOCAL ${tenant} = '…'.`);

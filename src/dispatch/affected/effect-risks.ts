@@ -19,8 +19,8 @@ export function withEffectRisks(plan: Plan, { name, intent }: Pick<AnyAction, "n
     const verbs = furtherEffects(change, { verbs: [name], intent, text: "" }).map(({ verb }) => verb);
     // `set env` finds the uses in its own edit, for which it knows the keys of `envFrom`.
     const isOwnEdit = name === "set env" && change.before !== null;
-    // A rollback brings back the uses that were approved before, and `run` has those of its CronJob.
-    const secrets = isOwnEdit || intent === "rollback" || name === "run" ? [] : newSecretUseRisks(change);
+    // A rollback brings back the uses that were approved before, and a run has those of what it copies.
+    const secrets = isOwnEdit || intent === "rollback" || intent === "run" ? [] : newSecretUseRisks(change);
     return [...secrets, ...[...new Set(verbs)].flatMap((verb) => risksOfVerb(verb, change))];
   });
   return risks.length === 0 ? plan : { ...plan, risks: withForecastRisks(plan.risks, risks) };

@@ -5,6 +5,7 @@ import type { Decision, Question } from "../../core/policy/policy.ts";
 import type { UndoneChange } from "../../core/records/auto-undo.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
+import { isErasedCommand } from "../../core/records/secret-input.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { decideNow } from "../decide/decide-now.ts";
@@ -13,7 +14,6 @@ import { commandContextOfRequest } from "../execute/context.ts";
 import type { ExecutionContext } from "../handling.ts";
 import { preparePlan } from "../plan/prepare.ts";
 import type { Invoked } from "../resolve/invoke-again.ts";
-import { isErasedCommand } from "../../core/records/secret-input.ts";
 import { invokeAgain } from "../resolve/invoke-again.ts";
 import { checkAsApproved, notAsApproved } from "./as-approved.ts";
 

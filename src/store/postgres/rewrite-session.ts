@@ -4,8 +4,12 @@ import type { Log } from "../../core/ports/log.ts";
 import { encryptedTables } from "../encrypt-again.ts";
 import type { Session } from "../session.ts";
 import { isVacuumDue, vacuumIfDue } from "../vacuum.ts";
-import { beginWithMigrationLock, lockNumber } from "./migrate.ts";
+import { beginWithMigrationLock, isBotRunning, lockNumber } from "./migrate.ts";
 import { command, send } from "./send.ts";
+
+/** It would take the new rows for those of a lost key. */
+const stopReplicasText =
+  "The key was replaced, and a replica with the old key still runs. Stop every replica, give each the new key, and start them again.";
 
 export function postgresSession(client: Client): Session {
   return {
@@ -13,6 +17,7 @@ export function postgresSession(client: Client): Session {
     async transact(work) {
       try {
         await beginWithMigrationLock(client);
+        if (await isBotRunning(client)) throw new Error(stopReplicasText);
         await work();
         await send(client, [command("COMMIT")]);
       } catch (error) {

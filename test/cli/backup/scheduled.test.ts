@@ -2,10 +2,12 @@
 import assert from "node:assert/strict";
 import { appendFileSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
 import { backupSettings, nextBackupAt } from "../../../src/app/backups/settings.ts";
 import { backUpInThread } from "../../../src/cli/backup/in-thread.ts";
 import { checkBackups } from "../../../src/cli/doctor/backups.ts";
+import { checkVacuum } from "../../../src/cli/doctor/vacuum.ts";
 import { readConfig } from "../../../src/cli/settings.ts";
 import { dayMs } from "../../../src/core/time/duration.ts";
 import { installation } from "./installation.ts";
@@ -55,6 +57,16 @@ test("a backup that is stopped, or would lie with the store or the checkpoints, 
   await assert.rejects(backUp({ directory: join(data, "..backups") }), /inside the data directory/);
   assert.deepEqual(files(), [good]);
   assert.match(await doctor({ COUNTERSIGN_BACKUP_DIRECTORY: checkpoints }), /^fail .* inside the checkpoints'/);
+});
+
+test("doctor fails while the store's files hold copies from before its encryption", async (t) => {
+  const { config, data } = await withStore(t);
+  const check = () => checkVacuum({ config: readConfig(config), database: null });
+  assert.deepEqual(await check(), []);
+
+  using database = new DatabaseSync(join(data, "store.db"));
+  database.exec("INSERT INTO settings (name, value) VALUES ('vacuum-due', 'true')");
+  assert.match((await check())[0].saw, /not vacuumed/);
 });
 
 test("doctor says when the last good backup was made, and that it shares a disk with the store", async (t) => {

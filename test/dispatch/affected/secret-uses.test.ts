@@ -30,15 +30,13 @@ const holders = {
   pods: (pod: object) => pod,
 };
 
-function effectsOf(name: keyof typeof holders, before: object | null, after: object, intent = "apply") {
+function effectsOf(name: keyof typeof holders, before: object | null, after: object, intent = "apply", verb = intent) {
   const [resource, group = ""] = name.split(".");
   const object = { cluster: "prod", namespace: "shop", name: "x", kind: { resource, group } };
   const states = { before: before && holders[name](before), after: holders[name](after) };
   const change = { kind: "object", object, operation: before ? "update" : "create", ...states };
-  const { risks } = withEffectRisks({ changes: [change], risks: [] }, { name: intent, intent });
-  const setsEnv = furtherEffects(change, { verbs: [intent], intent, text: "" }).filter(
-    ({ verb }) => verb === "set env",
-  );
+  const { risks } = withEffectRisks({ changes: [change], risks: [] }, { name: verb, intent });
+  const setsEnv = furtherEffects(change, { verbs: [verb], intent, text: "" }).filter(({ verb }) => verb === "set env");
   return { says: risks.map(({ kind, says }) => `${kind}: ${says}`), setsEnv };
 }
 
@@ -61,6 +59,6 @@ test("a use that stays, a rollback, and a Secret that no container gets have no 
 });
 
 test("the Job of a CronJob gains no Secret, and sets no variable", () => {
-  const { says, setsEnv } = effectsOf("jobs.batch", null, asVariable, "run");
-  assert.deepEqual([says, setsEnv], [[], []]);
+  for (const verb of ["run", "backup", "validate"])
+    assert.deepEqual(effectsOf("jobs.batch", null, asVariable, "run", verb), { says: [], setsEnv: [] }, verb);
 });

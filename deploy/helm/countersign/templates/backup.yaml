@@ -9,13 +9,15 @@
 {{- end }}
 {{- $isShared := include "countersign.sharesBackups" . }}
 {{- $existing := (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (include "countersign.backupClaim" .)).spec }}
-{{- if and $existing (gt (int .Values.replicas) 1) (not (has "ReadWriteMany" $existing.accessModes)) (not (.Values.maintenance).enabled) }}
-{{- fail (printf "backup.existingClaim: every replica mounts the backups, and %s is not ReadWriteMany. Name a claim that is, or none." $backup.existingClaim) }}
+{{- if and $existing $isShared (not (has "ReadWriteMany" $existing.accessModes)) (not (.Values.maintenance).enabled) }}
+{{- fail (printf "backup.existingClaim: several pods of the bot mount the backups, and %s is not ReadWriteMany. Name a claim that is, or none." $backup.existingClaim) }}
 {{- end }}
 {{- if not $backup.existingClaim }}
 {{- /* The cluster may have no default class, or one that can't be shared. The class of an existing claim can't change. */}}
 {{- $class := $backup.storageClass | default (ternary .Values.checkpoints.storageClass ($existing).storageClassName (not $existing)) }}
-{{- if and (not $existing) .Values.checkpoints.existingClaim }}{{ $class = $class | default .Values.data.storageClass }}{{ end }}
+{{- if and (not $existing) .Values.checkpoints.existingClaim (not $class) }}
+{{- fail "backup: the bot needs a volume for its backups, and would not start while that is pending. Set backup.storageClass or backup.existingClaim, or backup.enabled=false." }}
+{{- end }}
 {{- $volume := dict "size" $backup.size "storageClass" $class }}
 {{- $accessMode := ternary "ReadWriteMany" "ReadWriteOnce" (not (empty $isShared)) }}
 {{ include "countersign.claim" (dict "root" $ "name" (include "countersign.backupClaimSuffix" .) "volume" $volume "accessMode" $accessMode) }}

@@ -19,7 +19,7 @@ import { withReturnedRows } from "./returned-rows.ts";
 import { chooseFormatAndZone } from "./session/approved.ts";
 import { checkBlockDdl } from "./session/as-owner.ts";
 import { withFoundSession, withSession } from "./session/choose.ts";
-import { withWaysOn } from "./session/row-security.ts";
+import { checkDropsWithTenant, withWaysOn } from "./session/row-security.ts";
 import { checkTemporaryNames } from "./session/temporary.ts";
 import { withWritePlan } from "./write-plan.ts";
 
@@ -80,6 +80,8 @@ export async function observeSql(
   if (unfit !== null) return unfit;
   const whole = inspection.session === undefined ? input : withFoundSession(input, inspection.session, statements);
   if (isRefusal(whole)) return whole;
+  const lossy = checkDropsWithTenant(whole, inspection);
+  if (lossy !== null) return withWaysOn(lossy, entry, whole);
   const checked = await checkMaintenance(database, whole, { statements, requestId });
   if (isRefusal(checked)) return checked;
   const limited = await withReturnedRows(checked, {

@@ -1,7 +1,7 @@
 // Decides from the text and the catalog whether the rows of a write can be saved, and in which tables.
 
 import type { SqlInput } from "../../../core/sql/input.ts";
-import { needsAllRows } from "../../../core/sql/row-security.ts";
+import { needsAllRows, setsTenant } from "../../../core/sql/row-security.ts";
 import type { ChangedTable, NoUndo, TableShape } from "../../../core/sql/saved-rows.ts";
 import type { SqlName, SqlStatement } from "../../../core/sql/statements.ts";
 import { lookUpNames } from "../inspect/catalog.ts";
@@ -74,12 +74,23 @@ export async function planSaving(
     return none(`It reaches more than ${maxTables} tables, or more than ${maxColumns} columns.`);
   const [obstacle] = writes.flatMap((write) => findObstacle(write) ?? []);
   if (obstacle !== undefined) return none(obstacle);
-  // A cascade passes row security, but the bot's read of its rows would be refused.
-  const filtered = needsAllRows(script.sql) ? writes.find(({ table }) => table.hasRowSecurity) : undefined;
+  const filtered = findFiltered(script.sql, writes, targets);
   if (filtered !== undefined) return none(`Row security on ${filtered.table.name} may hide rows that it changes.`);
   const code = await findWritingCode(session, script.sql);
   if (code !== undefined) return none(`Hidden code may change other rows: ${code}.`);
   return { kind: "possible", targets, tables: new Map(writes.map((write) => [write.table.id, toPlannedTable(write)])) };
+}
+
+/** A cascade passes row security, and the bot's read of its rows does not. A tenant's cascades stay within its rows. */
+function findFiltered(
+  sql: SqlInput,
+  writes: readonly TableWrite[],
+  targets: SavingPlan["targets"],
+): TableWrite | undefined {
+  const secured = writes.filter(({ table }) => table.hasRowSecurity);
+  if (needsAllRows(sql)) return secured[0];
+  if (setsTenant(sql)) return undefined;
+  return secured.find(({ table }) => !targets.some((target) => target.table === table.id));
 }
 
 function findTarget(statement: SqlStatement): readonly (Target | NoUndo)[] {

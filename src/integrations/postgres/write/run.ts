@@ -7,7 +7,7 @@ import { formatWaysOn, setsTenant } from "../../../core/sql/row-security.ts";
 import { isBlock } from "../../../core/sql/session.ts";
 import { findBlockReads } from "../block-reads.ts";
 import { ColumnGuard } from "../columns/guard.ts";
-import { findFilteredTables, warnOfHiddenRows, warnOfRowSecurity } from "../hidden-rows.ts";
+import { findFilteredByLocks, findFilteredTables, warnOfHiddenRows, warnOfRowSecurity } from "../hidden-rows.ts";
 import type { Connector, Session } from "../port.ts";
 import { QueryError } from "../query-error.ts";
 import { watchSchema } from "../schema-changes/watch.ts";
@@ -151,8 +151,15 @@ async function listCaveats(
   const blockReads = await findBlockReads(session, statements.filter(isBlock), schemas);
   const reach = { ...sql, blockReads };
   // Any other write saw all rows, or its card led with the rows that it sees.
-  const filtered = setsTenant(sql) && !sql.loginView ? await findFilteredTables(session, reach) : [];
+  const filtered = setsTenant(sql) && !sql.loginView ? await findFiltered(session, reach) : [];
   return [...warnOfRowSecurity(filtered), ...(await warnOfHiddenRows(session, connector.entry.name, reach))];
+}
+
+/** Only the locks show a table that code has read, or that has a new name. */
+async function findFiltered(session: Session, reach: Write["sql"]): Promise<readonly string[]> {
+  const named = await findFilteredTables(session, reach);
+  const mayReachMore = reach.kind === "ddl" || (reach.hiddenCode ?? []).length > 0;
+  return mayReachMore ? [...named, ...(await findFilteredByLocks(session))] : named;
 }
 
 /** Even an error proves no rollback: it may come from a pooler, or from a server that shuts down. */

@@ -3,7 +3,15 @@
 import type { DatabaseEntry } from "../../../../core/config/databases.ts";
 import { type Refusal, withFixes, withHint } from "../../../../core/refusal.ts";
 import type { SqlInput, SqlKind } from "../../../../core/sql/input.ts";
-import { formatWaysOn, mayAddAsOwner, needsAllRows, refuseFiltered } from "../../../../core/sql/row-security.ts";
+import type { SqlInspection } from "../../../../core/sql/inspection.ts";
+import {
+  formatWaysOn,
+  mayAddAsOwner,
+  needsAllRows,
+  refuseFiltered,
+  setsTenant,
+} from "../../../../core/sql/row-security.ts";
+import { visible } from "../../../../core/text/visible.ts";
 import { refuseWith } from "../limits.ts";
 
 export function checkLoginView(
@@ -19,6 +27,14 @@ export function checkStaysOff(input: SqlInput): Refusal | null {
   const isOn = /^(on|true|1)$/i.test(input.settings?.row_security ?? "");
   if (!isOn || input.kind === "read" || !needsAllRows(input)) return null;
   return refuseFiltered("The script turns row_security on, so it might see only some of the rows.");
+}
+
+/** A copy of one tenant's rows, followed by a DROP, would lose those of the others. */
+export function checkDropsWithTenant(input: SqlInput, { findings }: SqlInspection): Refusal | null {
+  const [lost] = input.lostData ?? [];
+  const isUnaware = setsTenant(input) && !input.loginView && !input.asOwner;
+  if (lost === undefined || !isUnaware || !findings.hasRowSecurity) return null;
+  return refuseFiltered(`It sees only one tenant's rows, but deletes all data of ${visible(lost)}.`);
 }
 
 /** Returns any other refusal as it is. */

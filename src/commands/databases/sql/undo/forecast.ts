@@ -66,7 +66,7 @@ async function forecastSaving(
   const none = (why: string): NoUndo => ({ kind: "none", why });
   const undo = await database.undo();
   const forecast = await undo.forecast(sql, statements);
-  if (isRefusal(forecast)) return approved === undefined ? none(forecast.message) : forecast;
+  if (isRefusal(forecast)) return approved === undefined && !forecast.isRetryable ? none(forecast.message) : forecast;
   if (forecast.kind === "none") return forecast;
 
   // What was promised is part of the approved plan, and sizes and free connections change by themselves.

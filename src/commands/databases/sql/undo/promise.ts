@@ -22,7 +22,7 @@ interface Write {
 }
 
 type Answer =
-  | { readonly kind: "refused"; readonly why: string }
+  | { readonly kind: "denied" | "unplanned"; readonly why: string }
   | { readonly kind: "permitted"; readonly hiddenCode: readonly string[] };
 
 const maxNames = 3;
@@ -36,7 +36,9 @@ export async function wordPromise(ports: UndoPorts, write: Write, context: Comma
     : "The bot saves the rows encrypted, and rolls back if it can't.";
 
   const answer = await askAboutUndo(ports, write, context);
-  if (answer.kind === "refused")
+  if (answer.kind === "unplanned")
+    return [`perhaps not possible, since the bot could not plan it. ${visible(answer.why)}`, saving];
+  if (answer.kind !== "permitted")
     return [
       `not possible for the requester. ${visible(answer.why)}`,
       `Somebody whom the rules permit it can request it for ${time}.`,
@@ -63,14 +65,14 @@ async function askAboutUndo(ports: UndoPorts, write: Write, context: CommandCont
   const asked = { database, saved, tables, rows: sql.maxRows ?? 0, timeoutMs: undefined, loginView: undefined };
 
   const facts = await observeUndoStatement(ports, asked, ownContext);
-  if (isRefusal(facts)) return { kind: "refused", why: facts.message };
+  if (isRefusal(facts)) return { kind: "unplanned", why: facts.message };
 
   const input = findSql(draftSql(facts, ownContext).changes) ?? facts.input;
   const decision = await decideText(ports.policy, { entry: facts.entry, input, undoes: saved.request }, ownContext);
-  if (isRefusal(decision)) return { kind: "refused", why: decision.message };
+  if (isRefusal(decision)) return { kind: "unplanned", why: decision.message };
 
   const { hiddenCode = [] } = input;
   if (decision.kind !== "deny") return { kind: "permitted", hiddenCode };
   const runs = hiddenCode.length === 0 ? "" : ` It would run ${formatList(hiddenCode, maxNames)}.`;
-  return { kind: "refused", why: `The rules would refuse it: ${decision.reason}${runs}` };
+  return { kind: "denied", why: `The rules would refuse it: ${decision.reason}${runs}` };
 }
