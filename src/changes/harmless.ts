@@ -78,6 +78,9 @@ export function publicTitle(plan: Plan): string {
   return `Run “${plan.verb}”${names.length === 0 ? "" : ` on ${formatList([...new Set(names)], 2)}`}`;
 }
 
+/** Marks an answer that may quote the values or the SQL of any request. */
+export const showingValues = (answer: Message): Message => ({ ...answer, shownPlan: "other" });
+
 /** Marks an answer that shows the plan's changes. */
 export const showingPlan = (plan: Plan, answer: Message): Message => ({
   ...answer,

@@ -17,6 +17,7 @@ import { withSuspects } from "./history/in-diagnosis.ts";
 import { rememberDiagnosis } from "./lookups/diagnoses.ts";
 import { pickPorts } from "./plan/prepare.ts";
 import { questionOfRead } from "./plan/read-question.ts";
+import { withQuoted } from "./privacy/public-answers.ts";
 import { readPorts, returnsRequests, withLeftOut } from "./privacy/read-ports.ts";
 import { Visibility } from "./privacy/visibility.ts";
 
@@ -43,7 +44,7 @@ export async function answerAs(commandDeps: CommandDeps, command: ReadContext): 
     commandContext: withReadDecider(deps, invoked, commandContext),
   });
   const isFailure = !isRefusal(answer) && typeof answer.gist?.cause === "string";
-  const whole = isFailure ? await withSuspects(deps, answer, { person, target: invoked.targets.target }) : answer;
+  const whole = isFailure ? await withSuspects(deps, answer, commandContext, invoked.targets.target) : answer;
   return withExpiredGroupsNote(deps, whole, { person, action: invoked.action });
 }
 
@@ -69,12 +70,11 @@ async function readTargets({
 /** Leaves out requests that are private to others. */
 async function filteredAnswer({ deps }: CommandDeps, context: ReadContext): Promise<Message | Refusal> {
   if (!context.invoked.action.needs.some((port) => returnsRequests(deps, port))) return buildAnswer(context);
-  const left = new Set<string>();
-  const answer = await buildAnswer({
-    ...context,
-    ports: readPorts(deps, context.ports, { visibility: new Visibility(deps, context.commandContext), left }),
-  });
-  return isRefusal(answer) ? answer : withLeftOut(answer, left);
+  const [left, quoted] = [new Set<string>(), new Set<string>()];
+  const visibility = new Visibility(deps, context.commandContext);
+  const answer = await buildAnswer({ ...context, ports: readPorts(deps, context.ports, { visibility, left, quoted }) });
+  if (isRefusal(answer)) return answer;
+  return withLeftOut(visibility.isShared ? await withQuoted(deps, answer, quoted) : answer, left);
 }
 
 async function buildAnswer({ ports, invoked, commandContext }: ReadContext) {

@@ -114,9 +114,27 @@ test("an incident's public channel gets no value in a receipt, a dry run, a summ
   await approve(testEnv, ben, card);
   await waitForPost(testEnv, room, /configmap\/tariffs.*is done/);
   await type("changes -n shop");
-  await waitForPost(testEnv, room, /configmap\/tariffs in shop on production, by/);
+  await waitForPost(testEnv, room, /configmap\/tariffs in shop on production ?, by/);
   await type("incident timeline --share");
   await waitForPost(testEnv, room, /asked to run “set config”/);
+
+  await testEnv.idle();
+  assert.deepEqual(publicText().match(withValues), null);
+});
+
+test("reads in an incident's public channel repeat no value of a request", async (t) => {
+  const { testEnv, slack, watched, publicText } = await start(t);
+  const card = await requestChange(testEnv, ana, "set config shop/tariffs PARTNER=avocet for 1h");
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done/);
+  const { room } = await declareIncident(testEnv, "prices are wrong");
+  watched.push(room);
+  const type = (text: string) => slack.as(ana).command(room, "/ops", text);
+
+  for (const read of ["audit tariffs", `audit ${idOf(card)}`, "temp"])
+    await waitForEphemeral(testEnv, ana, /avocet.*Only you see this/, () => type(read));
+  await type("status -n shop");
+  await waitForPost(testEnv, room, /“set config” on configmap\/tariffs.*until/);
 
   await testEnv.idle();
   assert.deepEqual(publicText().match(withValues), null);

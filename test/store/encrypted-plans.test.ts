@@ -99,7 +99,7 @@ for (const [place, more] of Object.entries(places))
 test("Guarantee (secrets): A verdict keeps no undo of another request that spells a hidden value", async (t) => {
   const commands = [`set env web PARTNER=${random}`, `set env web DB_PASSWORD=${password}`, "set env web LEVEL=info"];
   const suspects = commands.map((undoCommand) => ({ at: 0, key: "r-other", shownIn: [], undoCommand }));
-  const { directory, read } = await storeWith(t, { ...sample, afterChange: { verdict: { suspects } } });
+  const { directory, read } = await storeWith(t, { ...sample, afterChange: { workloads: [], verdict: { suspects } } });
 
   const kept = (await read()).afterChange.verdict.suspects.map(({ undoCommand }) => undoCommand);
   assert.deepEqual(kept, [undefined, undefined, "set env web LEVEL=info"]);

@@ -1,5 +1,6 @@
 // `audit`: searches the audit log and shows one sentence per entry. `audit verify` checks the whole log.
 
+import { showingValues } from "../../changes/harmless.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { code, type Message, message, type Piece, time } from "../../core/messages/message.ts";
 import { formatShortfall, withGapsFirst, withPeriod } from "../../core/messages/partial-period.ts";
@@ -88,7 +89,7 @@ export const audit = defineRead({
   answer: (facts, args, context) => {
     if (facts.kind === "verified")
       return message(facts.message, [{ kind: "text", icon: facts.ok ? "ok" : "stop", text: sentence(facts.message) }]);
-    if (facts.kind === "csv") return renderCsv(facts, context);
+    if (facts.kind === "csv") return showingValues(renderCsv(facts, context));
     if (facts.kind === "nothing") {
       const text = sentence(`${facts.message} ${facts.hint}`);
       return withGapsFirst(
@@ -98,14 +99,12 @@ export const audit = defineRead({
     }
     if (context.isFiltered) {
       const list = { kind: "list", rows: facts.rows.map((row) => [rowPiece(row)]), toSee: "" } as const;
-      return withGapsFirst(
-        withPeriod({ ...message("Audit log", [list]), isCut: facts.kind === "found" && facts.isMore }, facts.period),
-        facts.gaps,
-      );
+      const answer = { ...message("Audit log", [list]), isCut: facts.kind === "found" && facts.isMore };
+      return showingValues(withGapsFirst(withPeriod(answer, facts.period), facts.gaps));
     }
-    if (facts.kind === "story") return withPeriod(renderHistory(facts.rows), facts.period);
+    if (facts.kind === "story") return showingValues(withPeriod(renderHistory(facts.rows), facts.period));
     const button = facts.rows.some(({ request }) => request !== null) ? csvButton(args) : [];
-    return withGapsFirst(withPeriod(renderSearchResults(facts, button), facts.period), facts.gaps);
+    return showingValues(withGapsFirst(withPeriod(renderSearchResults(facts, button), facts.period), facts.gaps));
   },
 });
 

@@ -15,12 +15,17 @@ const nameBefore = /([\w./-]{1,60})["'\]]{0,2}(?:\s+value)?[\s=:>,("']{1,20}$/;
 export const hasDigestLength = (value: string): boolean => /^(?:[\da-f]{40}|[\da-f]{64})$/.test(value);
 const digestWord =
   /(?:commits?|sha\d*|hash|git|head|checkout|tree|blob|raw|archive|--hard|container|sandbox|(?:containerd|docker|cri-o):\/)[\s"'=:/-]{0,4}$|\.git[#@]$|githubusercontent\.com\/[\w./-]+$/i;
+/** Beside the public names. An argument's name is the argument before it. */
+const digestName = /(?:^|[_.-])(?:commits|git|gitsha|githash|head|container|sandbox)$|^(?:checkout|--hard)$/i;
 /** Controllers and pipelines write sentences about commits and containers there. */
 const reportName = /(?:message|change-cause)$/i;
 
 function isDigest(text: string, { start, end }: Span, name: string): boolean {
   if (!hasDigestLength(text.slice(start, end))) return false;
-  return reportName.test(name) || digestWord.test(start === 0 ? name : text.slice(Math.max(0, start - 120), start));
+  return (
+    reportName.test(name) ||
+    (start === 0 ? digestName.test(name) : digestWord.test(text.slice(Math.max(0, start - 120), start)))
+  );
 }
 
 /** `name` is that of the whole text. */

@@ -11,4 +11,5 @@ export { statusRights } from "../lookups/health.ts";
 export { type Observer, observeRead } from "../lookups/observe-read.ts";
 export { createAudience } from "../lookups/readers.ts";
 export { questionOfRead } from "../plan/read-question.ts";
+export { goesToPublic } from "../privacy/public-answers.ts";
 export { mayReadObject } from "../request/home-broken.ts";

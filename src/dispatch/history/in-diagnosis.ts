@@ -1,19 +1,22 @@
 // Adds to a diagnosis the changes that the failing workload's history blames, so that it agrees with their cards.
 
 import { isDeepStrictEqual } from "node:util";
+import { hasHarmlessOutcome, publicTitle } from "../../changes/harmless.ts";
 import { findStanding, isSameObject, toChangedObject } from "../../changes/history/fields.ts";
 import { judgeHistory } from "../../changes/history/judge.ts";
 import { withTimeout } from "../../core/async/timeout.ts";
+import { parseRequestId } from "../../core/ids.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { DiagnosedProblem, Message, Part } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
-import type { Person } from "../../core/person.ts";
 import type { Suspect } from "../../core/records/after-change.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { listSuspects, maySee } from "../after-change/suspects.ts";
 import type { Deps } from "../deps.ts";
+import { goesToPublic } from "../privacy/public-answers.ts";
 import { anonymous, suspectButtons, suspectParts } from "../render/suspects.ts";
 import { findCuttingRequest } from "./cut-services.ts";
 import { readHarms } from "./harms.ts";
@@ -28,29 +31,33 @@ const maxProblems = 10;
 export function withSuspects(
   deps: Deps,
   answer: Message,
-  asked: { person: Person; target?: Target | undefined },
+  reader: CommandContext,
+  target: Target | undefined,
 ): Promise<Message> {
-  return withTimeout(deps.clock, timeoutMs, addSuspects(deps, answer, asked), () => answer).catch(() => answer);
+  return withTimeout(deps.clock, timeoutMs, addSuspects(deps, answer, reader, target), () => answer).catch(
+    () => answer,
+  );
 }
 
 async function addSuspects(
   deps: Deps,
   answer: Message,
-  { person, target }: Parameters<typeof withSuspects>[2],
+  reader: CommandContext,
+  target: Target | undefined,
 ): Promise<Message> {
   const { gist } = answer;
   if (gist?.problems === undefined) return answer;
   const first = gist.problems.slice(0, maxProblems);
-  const cuts = await Promise.all(first.map((problem) => findCuttingRequest(deps, person, problem)));
+  const cuts = await Promise.all(first.map((problem) => findCut(deps, reader, problem)));
   const added = await Promise.all(
     first.map(async (problem, index) => {
       const object = cuts[index] === null ? await findWorkload(deps, problem) : null;
-      return object === null ? [] : describeBlame(deps, person, { ...problem, object });
+      return object === null ? [] : describeBlame(deps, reader, { ...problem, object });
     }),
   );
   // Errors alone are no problem for a watch.
   const ofTarget = async () =>
-    target?.kind === "object" ? describeTarget(deps, person, { object: target.object, since: gist.since }) : [];
+    target?.kind === "object" ? describeTarget(deps, reader, { object: target.object, since: gist.since }) : [];
   const shown = added[0] ?? (await ofTarget());
   let { parts } = answer;
   const problems = gist.problems.map((problem, index) => {
@@ -67,6 +74,25 @@ async function addSuspects(
     gist: { ...gist, problems },
     parts: parts.toSpliced(buttons === -1 ? parts.length : buttons, 0, ...shown),
   };
+}
+
+async function findCut(
+  deps: Deps,
+  reader: CommandContext,
+  problem: Parameters<typeof findCuttingRequest>[2],
+): Promise<Suspect | null> {
+  const cut = await findCuttingRequest(deps, reader.person, problem);
+  return cut && showTo(deps, reader, cut);
+}
+
+/** A title and an undo can spell a ConfigMap's values. */
+async function showTo(deps: Deps, reader: CommandContext, suspect: Suspect): Promise<Suspect> {
+  const id = reader.isShared ? parseRequestId(suspect.key) : null;
+  const request = id === null ? null : await deps.store.requests.get(id);
+  if (request === null || hasHarmlessOutcome(request.plan) || !(await goesToPublic(deps, reader))) return suspect;
+
+  const { undoCommand, ...rest } = suspect;
+  return { ...rest, title: publicTitle(request.plan), ...(undoCommand === `undo ${id}` && { undoCommand }) };
 }
 
 /** The request's undo replaces the advice to edit by hand. */
@@ -94,15 +120,15 @@ async function findWorkload({ clusters }: Deps, { object, workloads }: Diagnosed
 type Failing = Pick<DiagnosedProblem, "since" | "release"> & { readonly object: ObjectRef };
 
 /** A Service whose workload is unknown is no problem for a watch either. */
-async function describeTarget(deps: Deps, person: Person, target: Failing): Promise<readonly Part[]> {
+async function describeTarget(deps: Deps, reader: CommandContext, target: Failing): Promise<readonly Part[]> {
   const object = { ...toChangedObject(target.object), cluster: target.object.cluster };
-  const cut = await findCuttingRequest(deps, person, { object, workloads: [], since: target.since });
-  return cut === null ? describeBlame(deps, person, target) : stepsAfterCut([], cut);
+  const cut = await findCut(deps, reader, { object, workloads: [], since: target.since });
+  return cut === null ? describeBlame(deps, reader, target) : stepsAfterCut([], cut);
 }
 
 async function describeBlame(
   deps: Deps,
-  person: Person,
+  reader: CommandContext,
   { object, since, release }: Failing,
 ): Promise<readonly Part[]> {
   // No check may have been running when a harm ended, so a much later failure is another one.
@@ -120,7 +146,7 @@ async function describeBlame(
   if (writes.every((write) => findStanding(write, history.writes).kind === "replaced")) return [];
   const all = await listSuspects(deps, { object, suspects: writes, history });
   const suspects = await Promise.all(
-    all.map(async (one) => ((await maySee(deps, one, [person])) ? one : anonymous(one))),
+    all.map(async (one) => ((await maySee(deps, one, [reader.person])) ? showTo(deps, reader, one) : anonymous(one))),
   );
   if (suspects.every(({ title }) => title === undefined)) return [];
   return [...suspectParts(suspects, "left out"), ...buttonRow(suspectButtons(suspects))];

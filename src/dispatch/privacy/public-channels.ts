@@ -51,7 +51,8 @@ export function channelFilter(deps: Deps, isPrivate: IsPrivateChannel): ChannelF
     const facts = (await factsOf(id)) ?? { id, requester: "", isHarmless: false };
 
     // Slack limits its lookups, so only the first post of what may be harmful gets a new one.
-    const isCheckedAgain = isPost && (!facts.isHarmless || row.message.attachments.some(isTextFile));
+    const isCheckedAgain =
+      isPost && (!facts.isHarmless || showsValues(row) || row.message.attachments.some(isTextFile));
     const since = isCheckedAgain ? row.createdAt : undefined;
     if (!(await isPrivate(row.to.channelId, since))) return publicMessage(deps, row, facts);
 
@@ -66,6 +67,9 @@ export function channelFilter(deps: Deps, isPrivate: IsPrivateChannel): ChannelF
     return request === null ? message : requestMessage(row, request, options);
   };
 }
+
+/** The answer of a step that reads may show other requests than its own. */
+const showsValues = ({ message }: OutboxRow): boolean => message.shownPlan === "other";
 
 /** A plot has only names and numbers. */
 const isTextFile = ({ picture }: Attachment): boolean => picture === undefined;
@@ -119,6 +123,7 @@ function summarize(request: Request, row: OutboxRow, isHarmless: HarmlessParts):
   // The plan of an earlier version is not stored, so it can't be checked.
   if (requestOfCard(row.key) !== null) return replacedSummaryCard(request);
 
+  if (showsValues(row)) return summaryNotice(request, row);
   // These hold a file's text, or the lines in which two versions differ.
   if (row.key.startsWith(filesAsTextKey("card:")) || (row.key.startsWith("tell:") && request.version > 1))
     return summaryNotice(request, row);

@@ -15,11 +15,18 @@ export function returnsRequests({ features }: Pick<Deps, "features">, port: keyo
 
 const maxNamed = 20;
 
-/** The ids that lists leave out are added to `left`. */
+interface Reading {
+  readonly visibility: Visibility;
+  /** Gets the ids that lists leave out. */
+  readonly left: Set<string>;
+  /** Gets the ids of the requests whose texts other records repeat, such as a review or a run. */
+  readonly quoted?: Set<string>;
+}
+
 export function readPorts(
   { features }: Pick<Deps, "features">,
   ports: Ports,
-  { visibility, left }: { readonly visibility: Visibility; readonly left: Set<string> },
+  { visibility, left, quoted }: Reading,
 ): Ports {
   const { breakGlass, audit } = ports;
   const requests = visibility.isShared ? withPublicTitles(ports.requests) : ports.requests;
@@ -36,8 +43,15 @@ export function readPorts(
   };
   const filterOne = async <T>(found: T | null, idOf: (item: T) => string): Promise<T | null> =>
     found === null ? null : ((await filterHidden([found], idOf))[0] ?? null);
+  const quoteSome = async <T>(all: readonly T[], idOf: (item: T) => string): Promise<readonly T[]> => {
+    const shown = await filterHidden(all, idOf);
+    for (const item of shown) quoted?.add(idOf(item));
+    return shown;
+  };
+  const quoteOne = async <T>(found: T | null, idOf: (item: T) => string): Promise<T | null> =>
+    found === null ? null : ((await quoteSome([found], idOf))[0] ?? null);
   const wrap = <K extends keyof Ports>({ privatePorts }: Feature, name: K) =>
-    privatePorts?.[name]?.(ports[name], { one: filterOne, some: filterHidden });
+    privatePorts?.[name]?.(ports[name], { one: quoteOne, some: quoteSome });
   const featurePorts = features.flatMap((feature) =>
     (Object.keys(feature.privatePorts ?? {}) as (keyof Ports)[]).map((name) => [name, wrap(feature, name)]),
   );
@@ -57,8 +71,8 @@ export function readPorts(
     },
     breakGlass: {
       ...breakGlass,
-      reviews: async (limit) => filterHidden(await breakGlass.reviews(limit), requestId),
-      reviewsOf: async (id) => filterHidden(await breakGlass.reviewsOf(id), requestId),
+      reviews: async (limit) => quoteSome(await breakGlass.reviews(limit), requestId),
+      reviewsOf: async (id) => quoteSome(await breakGlass.reviewsOf(id), requestId),
     },
     audit: {
       ...audit,

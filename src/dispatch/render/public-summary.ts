@@ -5,7 +5,16 @@ import { hasHarmlessOutcome, publicTitle } from "../../changes/harmless.ts";
 import { deadlineText, formatState, sentence, stateIcon } from "../../changes/render/request.ts";
 import { voteParts } from "../../changes/render/votes.ts";
 import { mentionedUsers } from "../../core/messages/mentions.ts";
-import { type Button, bold, code, type Message, message, type Part, person } from "../../core/messages/message.ts";
+import {
+  type Button,
+  bold,
+  code,
+  type Icon,
+  type Message,
+  message,
+  type Part,
+  person,
+} from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { keepButtons } from "../../core/messages/pieces.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
@@ -51,13 +60,21 @@ export function replacedSummaryCard({ id }: Request): Message {
 export function summaryNotice(request: Request, { key, message: whole }: OutboxMessage): Message {
   const news = formatNews(request, key);
   const mentions = mentionedUsers(whole).flatMap((userId) => [person(userId), " "]);
-  const icon = key.startsWith("break-glass:") ? "high" : stateIcon(request);
+  const icon = key.startsWith("break-glass:") ? "high" : (findAlarm(whole) ?? stateIcon(request));
 
   return message(news, [
     { kind: "text", icon, text: [...mentions, news] },
     { kind: "small", text: ["This channel is public, so it gets no details. ", code(`/ops request ${request.id}`)] },
     ...harmlessButtons(request, whole),
   ]);
+}
+
+const alarms: readonly (Icon | undefined)[] = ["warn", "stop", "high"];
+
+/** A request stays done when its return fails, or its pods get worse. */
+function findAlarm({ parts: [first] }: Message): Icon | undefined {
+  const icon = first?.kind === "text" || first?.kind === "heading" ? first.icon : undefined;
+  return alarms.includes(icon) ? icon : undefined;
 }
 
 function formatNews(request: Request, key: string): string {
@@ -70,13 +87,17 @@ function formatNews(request: Request, key: string): string {
   if (kind === "break-glass") return `There is news on the review of a break-glass: ${title} (${id}).`;
   if (["ask", "tell", "announce", "result"].includes(kind))
     return `${title} ${isWaiting(request) ? `needs ${request.says}` : formatState(request)} (${id}).`;
+  if (kind === "return") return `There is news on the return of ${id}: ${title}.`;
+  if (key.includes(":asks:"))
+    return `A step of ${id} needs a confirmation. Its run's button shows the question: ${title}.`;
   return `There is news on ${id}: ${title}.`;
 }
 
 /** Every member's Slack gets a button's value, though it is not drawn. So that may name only the request or its run. */
 function harmlessButtons({ id }: Request, { parts }: Message): readonly Part[] {
   const namesOnlyRequest = new RegExp(`^(?:[a-z-]+ ){0,2}${id}(?:[-: ]\\d+)*(?: --dry-run)?$`);
-  const isHarmless = ({ value }: Button): boolean => namesOnlyRequest.test(value);
+  // Nobody should confirm a question that the summary leaves out.
+  const isHarmless = ({ value }: Button): boolean => namesOnlyRequest.test(value) && !value.startsWith("confirm ");
   return keepButtons(
     parts.filter((part) => part.kind === "buttons"),
     isHarmless,
