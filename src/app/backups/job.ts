@@ -1,8 +1,7 @@
 // The job that makes the scheduled backups. One replica runs a job at a time, so one writes.
 // The files say when the last backup was made. So a bot that was down catches up, and a new volume gets a backup at once.
 import type { Checkpointer } from "../../audit/checkpointer.ts";
-import { parseLogId } from "../../cli/backup/check.ts";
-import { listBackups } from "../../cli/backup/directory.ts";
+import { listBackups, parseLogId } from "../../cli/backup/directory.ts";
 import { backUpInThread } from "../../cli/backup/in-thread.ts";
 import { noRequest } from "../../core/ids.ts";
 import type { JobHandler } from "../../core/ports/jobs.ts";

@@ -1,13 +1,12 @@
 // Verifies the audit log in a backup as it streams by: its chain, its head, and each checkpoint's signature and root.
 
 import { openCheckpoint } from "../../audit/checkpoint.ts";
-import { prunedLeaf } from "../../audit/entry.ts";
 import { parseVkey, type Verifier } from "../../audit/note.ts";
-import { leafHash } from "../../audit/tree.ts";
 import { LogWalker } from "../../audit/verify.ts";
 import { webAuthn } from "../../integrations/webauthn/verify.ts";
 import { type Backup, type BackupRefused, damagedBackup, type Header, type Item } from "../../store/backup/format.ts";
 import type { Row } from "../../store/worker-messages.ts";
+import { parseLogId } from "./directory.ts";
 
 export interface CheckedBackup {
   readonly header: Header;
@@ -17,9 +16,6 @@ export interface CheckedBackup {
   /** The rows of `settings`: JSON by name. */
   readonly settings: ReadonlyMap<string, string>;
 }
-
-/** A log is identified by the leaf of its first entry, which neither a pruning nor a new key changes. */
-export const parseLogId = (firstLine: string): string => (prunedLeaf(firstLine) ?? leafHash(firstLine)).toString("hex");
 
 export class BackupCheck {
   readonly #header: Header;

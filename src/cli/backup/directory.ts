@@ -1,6 +1,8 @@
 // Names and lists the backups in a directory. A name holds the backup's time and the id of its audit log.
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { prunedLeaf } from "../../audit/entry.ts";
+import { leafHash } from "../../audit/tree.ts";
 import type { Config } from "../../core/config/config.ts";
 import { isInside } from "../../core/files/paths.ts";
 
@@ -8,6 +10,9 @@ export interface ListedBackup {
   readonly file: string;
   readonly takenAt: number;
 }
+
+/** A log is identified by the leaf of its first entry, which neither a pruning nor a new key changes. */
+export const parseLogId = (firstLine: string): string => (prunedLeaf(firstLine) ?? leafHash(firstLine)).toString("hex");
 
 const namePattern = /^countersign-([0-9-]{10}T\d\d)-(\d\d)-([\d.]+Z)-([0-9a-f]{8})\.backup$/;
 

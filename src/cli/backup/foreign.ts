@@ -6,7 +6,8 @@ import { parseVkey } from "../../audit/note.ts";
 import { BackupRefused } from "../../store/backup/format.ts";
 import { storedFirstLine, storedSetting } from "../../store/offline.ts";
 import { storedFirstLineOn, storedSettingOn } from "../../store/postgres/offline.ts";
-import { type CheckedBackup, parseLogId } from "./check.ts";
+import type { CheckedBackup } from "./check.ts";
+import { parseLogId } from "./directory.ts";
 import { describeStore, type Installation } from "./take.ts";
 
 /**

@@ -9,8 +9,8 @@ import { systemClock } from "../../core/time/system-clock.ts";
 import { readBackup } from "../../store/backup/read.ts";
 import { storedFirstLine, storedSetting } from "../../store/offline.ts";
 import { storedFirstLineOn, storedSettingOn } from "../../store/postgres/offline.ts";
-import { checkBackup, parseLogId } from "../backup/check.ts";
-import { checkBackupDirectory, type ListedBackup, listBackups } from "../backup/directory.ts";
+import { checkBackup } from "../backup/check.ts";
+import { checkBackupDirectory, type ListedBackup, listBackups, parseLogId } from "../backup/directory.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 import { isWritable } from "./store.ts";
 
