@@ -154,10 +154,7 @@ test("Guarantee (policy): What restricts apply, or a verb whose effect a patch h
     const [key = "none"] = (older.sets ?? []).map((assignment) => assignment.key);
     const aim = fc.constantFrom<Partial<Match>>(
       {},
-      ...older.places.flatMap(({ name, labels }) => [
-        { names: [name] },
-        { labels: Object.fromEntries(Object.entries(labels).map(([label, value]) => [label, [value]])) },
-      ]),
+      ...older.places.flatMap(({ name, labels }) => [{ names: [name] }, { labels }]),
       ...older.risks.map((risk) => ({ risks: [risk] })),
       ...(older.sets ? [{ sets: { [key]: ["*"] } }] : []),
     );

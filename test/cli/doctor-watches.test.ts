@@ -19,5 +19,6 @@ test("doctor takes the manual's watches, and names the channel and the namespace
   assert.deepEqual(out.match(/(?<=^warn +)\S.*/gm), [
     "choice of the store: Not pinned: dataDirectory, database, audit.checkpoints. Whoever can write the configuration file can start the bot on an empty store, which accepts any policy.",
     "watches of #payments: There is no namespace payments in production.",
+    `disk of the backups: ${path("countersign-backups")} shares a disk with the store, so both would be lost with it.`,
   ]);
 });
