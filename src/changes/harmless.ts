@@ -1,6 +1,7 @@
 // Lists what a public channel may see of a plan. Whatever is not listed here may hold a ConfigMap's values or SQL.
 
 import type { Message } from "../core/messages/message.ts";
+import type { CommitChange } from "../core/records/git.ts";
 import { objectChanges, type Plan, type PlannedChange, touchedObjects } from "../core/records/plan.ts";
 import { formatList } from "../core/text/format-list.ts";
 import { visible } from "../core/text/visible.ts";
@@ -54,9 +55,18 @@ export function hasHarmlessChanges(plan: Plan): boolean {
 }
 
 function isHarmlessChange(change: PlannedChange): boolean {
+  if (change.kind === "commit") return isHarmlessCommit(change);
   if (change.kind !== "object") return ["setting", "effect", "procedure"].includes(change.kind);
   // A deletion is shown by its name alone.
   return change.operation !== "create" && changedFields(change).every(isHarmlessField);
+}
+
+/** A changed line with one key and one word. A longer one may have other values beside the changed one. */
+const harmlessLine = /^[+-] *(?:- )?[\w.-]+:(?: +["']?[\w./:@+-]*["']?)? *(?:#.*)?$/;
+
+function isHarmlessCommit({ files, objects, waiting }: CommitChange): boolean {
+  const hasHarmlessLines = files.every(({ diff }) => diff.every((line) => harmlessLine.test(line)));
+  return hasHarmlessLines && waiting.objects.length === 0 && objects.every(isHarmlessChange);
 }
 
 function changedFields(change: Extract<PlannedChange, { readonly kind: "object" }>): readonly FieldDifference[] {

@@ -4,6 +4,7 @@
 export const shortRun: Readonly<Record<string, readonly string[]>> = {
   postgres: [
     "test/guarantees/defaults.postgres.ts",
+    "test/released/encrypted-plans.postgres.ts",
     "test/released/moved.postgres.ts",
     "test/scenarios/guides.postgres.ts",
     "test/scenarios/replicas.postgres.ts",

@@ -31,7 +31,7 @@ policy:
 }
 
 const warnings: Readonly<Record<string, readonly [when: string, says: string]>> = {
-  "a role": ["{ args: { role: dbadmin } }", "args.role[0]: There is no role “dbadmin”; did you mean “db-admin”?"],
+  "a role": ["{ args: { role: db-amin } }", "args.role[0]: There is no role “db-amin”; did you mean “db-admin”?"],
   "a role by a star": [
     "{ args: { role: 'dba*' } }",
     "args.role[0]: There is no role “dba*”; there is db-admin, read-logs.",

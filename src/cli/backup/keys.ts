@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type KeyName, keyNames, lostText, missingKeys } from "../../core/files/lost-keys.ts";
 import { fingerprintOf } from "../../store/key-fingerprint.ts";
-import { readKey } from "../../store/keys.ts";
+import { formerRequestsKeys, readKey } from "../../store/keys.ts";
 import type { CheckedBackup } from "./check.ts";
 
 export const keysSecretName = "countersign-keys";
@@ -28,6 +28,8 @@ export interface KeyProblems {
   readonly missing: readonly KeyName[];
   /** The keys that differ from those that the backup was written with. The store has no fingerprint of secret-tags.key. */
   readonly different: readonly KeyName[];
+  /** The backup's requests.key was replaced since, and is still there. */
+  readonly hasFormerKey: boolean;
 }
 
 export function keyProblems(directory: string, { verifier, settings }: CheckedBackup): KeyProblems {
@@ -38,7 +40,9 @@ export function keyProblems(directory: string, { verifier, settings }: CheckedBa
     "secret-tags.key": readKey(directory, "secret-tags.key") !== null,
     "audit.pem": readPublicKey(join(directory, "keys", "audit.pem"))?.equals(verifier.publicKey) === true,
   };
-  return { missing, different: keyNames.filter((name) => !missing.includes(name) && !matchesBackup[name]) };
+  const different = keyNames.filter((name) => !missing.includes(name) && !matchesBackup[name]);
+  const formerKeys = different.includes("requests.key") ? formerRequestsKeys(directory) : [];
+  return { missing, different, hasFormerKey: formerKeys.some((former) => fingerprintOf(former) === fingerprint) };
 }
 
 function readPublicKey(file: string): ReturnType<typeof createPublicKey> | null {

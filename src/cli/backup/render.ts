@@ -27,8 +27,10 @@ const keyLines = (names: readonly KeyName[]): string =>
 
 export const keysLeftOutText = `These keys are not in the backup. Keep them apart from it: countersign backup --keys FILE\n${keyLines(keyNames)}`;
 
-export function keyProblemsText(folder: string, { missing, different }: KeyProblems): string {
+export function keyProblemsText(folder: string, { missing, different, hasFormerKey }: KeyProblems): string {
   if (missing.length + different.length === 0) return `The keys in ${folder} fit the backup.\n`;
+  if (hasFormerKey && missing.length + different.length === 1)
+    return `The backup has an earlier requests.key, which is still in ${folder}, so nothing is lost. To encrypt it with the present key: ${acceptCommand("keys requests.key")}\n`;
   const acceptArgs = ["keys", ...missing, ...different, ...(different.length === 0 ? [] : ["--replace"])].join(" ");
   return [
     missing.length === 0 ? "" : `These keys are missing in ${folder}:\n${keyLines(missing)}`,

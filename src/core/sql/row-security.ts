@@ -50,7 +50,7 @@ export function formatWaysOn(entry: DatabaseEntry, sql: SqlInput): string {
 
   const tenant = keepsSession(sql) || setsTenant(sql) ? undefined : entry.settings?.find(isOfApplication);
   const ways: string[] = [];
-  if (mayAdd) ways.push(`Add --as-owner to run it ${owner}.`);
+  if (mayAdd) ways.push(`Add --as-owner to run it ${owner}. It then has no undo.`);
   if (tenant !== undefined) ways.push(`For the rows of one tenant, begin with SET LOCAL ${tenant} = '…'.`);
   ways.push(`${view}, add --login-view.`);
   if (!entry.allowAsOwner)

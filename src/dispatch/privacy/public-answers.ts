@@ -44,6 +44,6 @@ export async function replyWithAnswer(
   if (shownPlan === "harmless")
     return { kind: "message", message: { ...message, attachments: [] }, audience: "channel" };
 
-  const why = small("Only you see this, since a public channel gets no plans and no values.");
+  const why = small("Only you see this, since it shows requests with values, and this channel is public.");
   return { kind: "message", message: { ...message, parts: [...parts, why] }, audience: "asker" };
 }

@@ -86,6 +86,7 @@ function findPlainObstacle(sql: SqlInput, { approved }: CommandContext): string 
   const { maxRows } = savedRowLimits;
   if (sql.batches !== undefined) return "The bot saves no rows of a write in batches.";
   if (sql.maintenance !== undefined) return "The bot saves no rows for maintenance.";
+  if (sql.asOwner) return "The bot saves no rows of a script that runs as the owner.";
   if (sql.kind === "ddl") return "The bot saves no rows of DDL, DO or CALL.";
   if (sql.uncounted !== undefined) return `The bot can't take back ${formatList(sql.uncounted)}.`;
   if ((sql.maxRows ?? Infinity) > maxRows) return `The bot saves at most ${maxRows} rows, and its bound is higher.`;
