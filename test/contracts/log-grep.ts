@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
+import { stripVTControlCharacters } from "node:util";
 import fc from "fast-check";
 import type { Index } from "../../demo/fakes/elasticsearch/fake-index.ts";
 import { type PodLine, shippers } from "../../demo/fakes/elasticsearch/fake-shippers.ts";
@@ -165,7 +166,7 @@ export function grepContract(name: string, { open, openWithoutPatterns, runs }: 
     for (const namespace of ["quiet", "busy"]) {
       const { found, warnings } = await search(logs, inPlace(namespace, { text: "disk", level: "error" }));
       assert.deepEqual(warnings, []);
-      assert.deepEqual(found.map(({ text }) => text).toReversed(), leveled);
+      assert.deepEqual(found.map(({ text }) => text).toReversed(), leveled.map(stripVTControlCharacters));
     }
   });
 

@@ -84,7 +84,7 @@ test("Guarantee (policy): a new policy is refused if too few people have the key
 test("the requester's key does not count, and keys for other verbs are not asked for", async () => {
   const onlyOneAsks = valid("count: 1, passkey: true", undefined, "{ verbs: policy apply, subjects: [U001] }");
   assert.equal(await isRefused(onlyOneAsks, key(one)), true);
-  assert.equal(await isRefused(onlyOneAsks, key(outsider)), false);
+  assert.equal(await isRefused(onlyOneAsks, key(two)), false);
   assert.equal(await isRefused(valid("count: 1, passkey: true", undefined, "{ verbs: restart }")), false);
 });
 

@@ -218,10 +218,11 @@ test("what has ended already is not ended again", async (t) => {
     const account = { teamId: "T1", userId: "U1" };
     await tx.links.insert({ id: "l1", account, link, endedAt: 1, revision: 1 } as never);
   });
+  const stored = await current(store, change);
   // It was in force when the reset read it.
   const inForce = async () => [{ id: "d-1", from: requester, to: requester, groups: [] }];
   await resetAfterRestore({ ...deps, store: { ...store, delegations: { ...store.delegations, inForce } } } as never);
-  assert.deepEqual([await current(store, change), await codes()], [change, []]);
+  assert.deepEqual([await current(store, change), await codes()], [stored, []]);
 });
 
 test("a temporary change that may have been sent is undone, and a canary that may have passed is not", async (t) => {

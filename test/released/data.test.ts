@@ -41,6 +41,7 @@ test("what would do or risk something else today is asked anew, and the differen
   const search = other.cluster.objects.get({ kind: "Deployment", namespace: "shop", name: "search" });
   if (search === undefined) throw new Error("the sample cluster has no search");
   other.cluster.objects.put({ ...search, metadata: { ...search.metadata, labels: {}, annotations: {} } });
+  other.slack.setChannel("#platform-approvals", { kind: "private" });
   await other.open();
   const card = await newestCard(other, "r-m0avxhs");
   await approve(other, chloe, card);

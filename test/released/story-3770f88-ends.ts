@@ -37,7 +37,14 @@ export const endsWrites: Story = (opened) => {
 
     crashOnePod(demo, "search");
     const says = await skippingWaits(demo, cardSaying(demo, card, /Needs a look|Worse/));
-    assert.match(says, /another change may be the cause.*v1\.20\.0.*\(r-5h2jnee\).*LOG_LEVEL=debug.*\(r-a5xcavy\)/);
+    assert.match(says, /another change may be the cause/);
+    // The release's approvals channel is public, and one of the two titles has a value.
+    const causes = /v1\.20\.0.*\(r-5h2jnee\).*LOG_LEVEL=debug.*\(r-a5xcavy\)/;
+    assert.doesNotMatch(says, /LOG_LEVEL/);
+    await demo.slack.waitUntil(
+      () => demo.slack.directMessages(ana).find((one) => causes.test(lineOf(one))),
+      "the causes",
+    );
     assert.match(imageOf(demo, "shop", "search"), /search:v1\.20\.0$/);
   });
 

@@ -103,7 +103,10 @@ export async function isGoneFrom(demo: SavedDemo, command: string, id: string): 
 }
 
 export async function waitForReturn(demo: SavedDemo, id: string): Promise<void> {
-  await skippingWaits(demo, cardSaying(demo, savedCard(demo, id), /Returned and verified by/));
+  await skippingWaits(
+    demo,
+    cardSaying(demo, savedCard(demo, id), /Returned and verified by|the original values are back/),
+  );
   await isGoneFrom(demo, "temp", id);
 }
 

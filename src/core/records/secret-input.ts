@@ -17,8 +17,8 @@ export function sendsSecretData(change: PreviewedChange): boolean {
   return isJsonObject(body) && ("data" in body || "stringData" in body);
 }
 
-export const isSecretEffect = (change: EffectChange): boolean =>
-  change.unshown !== undefined || (change.plugin !== undefined && hasHiddenValues(change));
+/** A built-in system takes secret values only in a manifest. */
+export const isSecretEffect = (change: EffectChange): boolean => change.plugin !== undefined && hasHiddenValues(change);
 
 /** Whether its command may spell a secret value. Such a command is offered to nobody, and is erased at the request's end. */
 export const hasSecretInput = ({ changes }: Pick<Plan, "changes">): boolean => changes.some(writesSecret);

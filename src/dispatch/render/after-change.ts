@@ -19,11 +19,15 @@ const icons: Readonly<Record<ChangeVerdict["kind"], Icon>> = {
   unknown: "info",
 };
 
+export function verdictIcon({ afterChange }: Request, verdict: ChangeVerdict): Icon {
+  const isPast = verdict.kind === "better" && afterChange?.overwrittenAt !== undefined;
+  return verdict.isUnfixed || isPast ? "warn" : icons[verdict.kind];
+}
+
 export function verdictParts(request: Request): readonly Part[] {
   const verdict = request.afterChange?.verdict;
   if (verdict === undefined) return [];
-  const isPast = verdict.kind === "better" && request.afterChange?.overwrittenAt !== undefined;
-  const icon = verdict.isUnfixed || isPast ? "warn" : icons[verdict.kind];
+  const icon = verdictIcon(request, verdict);
   // People outside a private incident have copies of its cards.
   const suspects = suspectsIn(verdict.suspects ?? [], request.directTo === undefined ? request.card.channelId : null);
   return [

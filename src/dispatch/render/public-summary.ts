@@ -20,6 +20,7 @@ import { keepButtons } from "../../core/messages/pieces.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
+import { verdictIcon } from "./after-change.ts";
 import { whyParts } from "./context.ts";
 import { denialText, outcomeText } from "./outcome.ts";
 
@@ -39,6 +40,7 @@ export function summaryCard(request: Request, card: Message): Message {
     { kind: "text", icon: "lock", text: [`This channel is public, so it does not get the change itself.${form}`] },
     ...voteParts(request),
     statePart(request),
+    ...laterParts(request),
     ...harmlessButtons(request, card),
     { kind: "small", text: [...deadline, deadline.length === 0 ? "" : " · ", code(id)] },
   ]);
@@ -50,6 +52,27 @@ function statePart(request: Request): Part {
   const state = bold(sentence(formatState(request).replace(/^(?:is|was) /, "")));
   const outcome = hasHarmlessOutcome(request.plan) ? outcomeText(request) : [];
   return { kind: "text", text: denialText(request) ?? [state, " ", ...outcome] };
+}
+
+/** A request stays done when its pods get worse, and when its value returns. */
+function laterParts(request: Request): readonly Part[] {
+  const { afterChange, timedEnd, timedStatus } = request;
+  const parts: Part[] = [];
+  if (afterChange?.verdict !== undefined)
+    parts.push({ kind: "text", icon: verdictIcon(request, afterChange.verdict), text: [afterChange.verdict.brief] });
+
+  if (timedEnd !== undefined) {
+    const text = timedStatus?.isReturned
+      ? "Its time is over, and the original values are back."
+      : "Its time has ended.";
+    parts.push({ kind: "text", icon: "undo", text: [text] });
+  } else if ((timedStatus?.notes.length ?? 0) > 0)
+    parts.push({
+      kind: "text",
+      icon: "warn",
+      text: ["There are notes on its return: ", code(`/ops request ${request.id}`)],
+    });
+  return parts;
 }
 
 export function replacedSummaryCard({ id }: Request): Message {

@@ -55,7 +55,7 @@ test("a request waits for the one that holds its target, and starts after it", a
 });
 
 test("a request that can't be decrypted waits for its key, and is not planned from what is left", async () => {
-  const staged = await stage(store, { request: { isUnreadable: true } });
+  const staged = await stage(store, { request: { isUnreadable: true }, draft: { isRedacted: true } });
   assert.match(await reasonToWait(staged, notPlanned), /can't be decrypted/);
 });
 

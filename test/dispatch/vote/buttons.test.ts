@@ -94,7 +94,7 @@ test("a copy of a private card counts only if it went to one of the request's ap
 
 test("a form links to the card only if it was opened somewhere else", async () => {
   const request = await insert(store, pending());
-  const linking = { ...deps, linkTo: () => "https://slack.example/card" };
+  const linking = { ...deps, channels: { approvals: "C9" }, linkTo: () => "https://slack.example/card" };
   const linksFrom = async (card: CardOrigin) => {
     const form = await openVote(linking, ann, "approve", `${request.id}:1`, card);
     assert.ok("body" in form);

@@ -104,7 +104,7 @@ test("the output of one turn is passed on together, in order, when that turn end
 test("output that arrives together with the end is passed on before it", async () => {
   const socket = new Duplex({ read() {}, write: (_bytes, _encoding, done) => done() });
   const upgraded = { kind: "upgraded", socket, header: () => "v4.channel.k8s.io" };
-  const { terminal, output } = await open({ upgrade: async () => upgraded });
+  const { terminal, output } = await open({ specs: asBot.specs, upgrade: async () => upgraded });
   terminal.resume();
 
   const [stdout, close] = [Buffer.from("\x82\x04\x01bye", "latin1"), Buffer.of(0x88, 0)];
