@@ -22,7 +22,7 @@ import { ana, ben, eve, startTestEnv } from "../support/test-env.ts";
 const firstRun =
   "init --runs-on machine --policy one-approval --name production --with none --engineers ana --approvers ben,chloe --cluster-users ana=ana";
 
-const removal = `sql orders --max-rows 1 because they asked -- DELETE FROM orders WHERE email = '${internalValues.customer}'`;
+const closing = `sql orders --max-rows 1 because they asked -- UPDATE orders SET status = 'closed' WHERE email = '${internalValues.customer}'`;
 const billingReads = ["logs", "events", "status", "describe", "diagnose", "history"].map((verb) => `${verb} billing`);
 
 /** After these, other changes would be held or find no target. */
@@ -147,8 +147,8 @@ test("Guarantee (secrets): After init's default answers, no planted secret is in
   await complete("set env billing LEVEL=debug");
   await play("sql orders -- SELECT * FROM orders");
   await play("sql orders -- SELECT card_in_lower_case FROM orders");
-  const deleted = await complete(removal, { channel });
-  await complete(`undo ${deleted}`);
+  const closed = await complete(closing, { channel });
+  await complete(`undo ${closed}`);
   await complete("delete shop/deployment/billing");
   await complete("delete shop/configmap/billing", { channel });
 

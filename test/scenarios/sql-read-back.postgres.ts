@@ -76,8 +76,8 @@ async function finish(card) {
 }
 const run = async (command: string) => finish(await ask(command));
 
-async function write(text: string) {
-  const { kind, cause, saved } = await stage.write(text);
+async function write(text: string, input = {}) {
+  const { kind, cause, saved } = await stage.write(text, input);
   assert.equal(kind, "committed", JSON.stringify(cause));
   return saved;
 }
@@ -183,7 +183,8 @@ test("the check before the card needs no writing login, and tells nothing of hid
   assert.equal(found?.[0]?.kind, "changed");
   assert.deepEqual(await check({ hiddenColumns: ["versioned.word"] }), []);
   assert.equal(await check({ hiddenColumns: ["versioned.id"] }), null);
-  assert.equal(await undo.findBlockers(await write("UPDATE tenants SET word = 'f' WHERE id = 1"), {}), null);
+  const filtered = await write("UPDATE tenants SET word = 'f' WHERE id = 1", { loginView: true });
+  assert.equal(await undo.findBlockers(filtered, {}), null);
 });
 
 test("a column that a plain trigger overwrites does not count as set by the write", async () => {

@@ -31,7 +31,8 @@ export function checkStaysOff(input: SqlInput): Refusal | null {
 
 /** A copy of one tenant's rows, followed by a DROP, would lose those of the others. */
 export function checkDropsWithTenant(input: SqlInput, { findings }: SqlInspection): Refusal | null {
-  const [lost] = input.lostData ?? [];
+  const emptied = input.tables.filter(({ operation }) => operation === "drop" || operation === "truncate");
+  const [lost] = [...emptied.map(({ name }) => name), ...(input.lostData ?? [])];
   const isUnaware = setsTenant(input) && !input.loginView && !input.asOwner;
   if (lost === undefined || !isUnaware || !findings.hasRowSecurity) return null;
   return refuseFiltered(`It sees only one tenant's rows, but deletes all data of ${visible(lost)}.`);
