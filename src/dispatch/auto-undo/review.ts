@@ -13,7 +13,7 @@ import { decideAgain } from "../decide/decide-again.ts";
 import { asApprovedUndo } from "../decide/demanded-undo.ts";
 import type { Deps } from "../deps.ts";
 import { contextAsRequester } from "../execute/context.ts";
-import { isTransient } from "../execute/execute.ts";
+import { isTransient } from "../execute/transient.ts";
 import type { CommandDeps, ExecutionContext } from "../handling.ts";
 import { decideDerivedRequest } from "../request/create-derived.ts";
 import { awaitsSync, checkStillInPlace, isAsLeft, stateLeftBy } from "./check.ts";

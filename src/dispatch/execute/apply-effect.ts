@@ -9,7 +9,7 @@ import { isHttpCall, notReadBackNote } from "../../core/records/http-call.ts";
 import type { EffectChange, Goal } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { leaseMs, type MaySend, writeDeadlineMs } from "./context.ts";
 import { openEffect } from "./effects.ts";
@@ -35,13 +35,21 @@ export async function applyEffectChange(
   if (isRefusal(effect) && step.known !== undefined)
     return unknownOutcome(step.change, effect.message.replace(/\.$/, ""));
   if (isRefusal(effect)) return handleRefusal(execution, request, step, effect.message);
+  return sendUntilKnown(execution, request, { ...step, effect });
+}
+
+async function sendUntilKnown(
+  execution: ExecutionContext,
+  request: Request,
+  step: EffectStep & { readonly effect: Effect },
+): Promise<StepDone> {
   let reached = request;
   let isUnknown = step.known !== undefined;
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
-    const checked = await inspectBeforeSend(execution, reached, { ...step, effect, isUnknown });
+    const checked = await inspectBeforeSend(execution, reached, { ...step, isUnknown });
     if (checked.kind !== "to-send") return checked;
     reached = checked.request;
-    const sent = await send(execution, reached, { ...step, effect });
+    const sent = await send(execution, reached, step);
     if (sent.kind !== "sent") return sent;
     reached = sent.request;
     if (sent.outcome.kind === "done") return recordWritten(execution, reached, step, sent.outcome);
@@ -62,7 +70,7 @@ async function inspectBeforeSend(
   request: Request,
   task: EffectStep & { readonly effect: Effect; readonly isUnknown: boolean },
 ): Promise<Inspection> {
-  const { change, effect, isUnknown, holder } = task;
+  const { effect, isUnknown, holder } = task;
   if (isUnknown || (await effect.isMoving?.()) === true) {
     const alive = await transition(execution.deps, request.id, {
       kind: "heartbeat",
@@ -72,29 +80,54 @@ async function inspectBeforeSend(
     if (isRefusal(alive)) return lostOrHalted(alive);
     await execution.deps.clock.wait(settleMs);
   }
-  const state = await effect.readState();
-  if (isRefusal(state))
-    return isUnknown ? unknownOutcome(change, state.message) : handleRefusal(execution, request, task, state.message);
-  const isDone = state === "done" || state === "stays" || typeof state === "object";
-  if (isUnknown && isDone) return recordFoundDone(execution, request, task);
 
+  const state = await effect.readState();
+  return isUnknown ? judgeAfterCall(execution, request, task, state) : judgeBeforeCall(execution, request, task, state);
+}
+
+async function judgeBeforeCall(
+  execution: ExecutionDeps,
+  request: Request,
+  task: EffectStep,
+  state: EffectState | Refusal,
+): Promise<Inspection> {
+  if (isRefusal(state)) return handleRefusal(execution, request, task, state.message);
   if (typeof state === "object")
     return recordWritten(execution, request, task, { says: `It stays as it is: ${state.stays}.` });
   if (state === "stays") return recordWritten(execution, request, task, { says: "It stays as it is." });
+  if (state === "undone") return { kind: "to-send", request };
+  return handleRefusal(execution, request, task, formatUnexpected(task.change, state));
+}
+
+/** An earlier call may have taken effect, or may still. */
+async function judgeAfterCall(
+  execution: ExecutionDeps,
+  request: Request,
+  task: EffectStep & { readonly effect: Effect },
+  state: EffectState | Refusal,
+): Promise<Inspection> {
+  const { change, effect } = task;
+  if (isRefusal(state)) return unknownOutcome(change, state.message);
+  if (state === "done" || state === "stays" || typeof state === "object")
+    return recordFoundDone(execution, request, task);
+
   const step = findStep(request, task.index);
-  if (isUnknown && effect.mayBePartial) return unknownOutcome(change, describeDoubt(state, step));
-  // A plugin's plan need not look at its target, so it may have been like this all along.
-  if (state === "done" && change.plugin !== undefined)
-    return handleRefusal(execution, request, task, "It is already as approved, so nothing was sent.");
-  if (state !== "undone")
-    return handleRefusal(execution, request, task, `${changeName(change)} changed since it was looked at.`);
-  if (!isUnknown) return { kind: "to-send", request };
+  if (effect.mayBePartial) return unknownOutcome(change, describeDoubt(state, step));
+  if (state !== "undone") return handleRefusal(execution, request, task, formatUnexpected(change, state));
+
   const leavesNoTrace = isHttpCall(change) || isPodCommand(change);
   if (leavesNoTrace && step?.state === "unknown") return unknownOutcome(change, step.says);
   if (effect.retry === "never") return unknownOutcome(change, "what was sent may still come");
+
   const refusal = await task.maySend(request);
   if (refusal !== null) return handleRefusal(execution, request, task, `Not sent again: ${refusal.message}`);
   return { kind: "to-send", request };
+}
+
+function formatUnexpected(change: EffectChange, state: EffectState): string {
+  // A plugin's plan need not look at its target, so it may have been like this all along.
+  if (state === "done" && change.plugin !== undefined) return "It is already as approved, so nothing was sent.";
+  return `${changeName(change)} changed since it was looked at.`;
 }
 
 function describeDoubt(state: EffectState, step: StepRecord | undefined): string {

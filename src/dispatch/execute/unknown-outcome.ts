@@ -57,30 +57,45 @@ export async function resolveUnknownOutcome(
   if (isRefusal(marked) && marked.code !== "already-so") return lostOrHalted(marked);
 
   const retries = throttleRetriesFor(change);
-  let conflicts = 0;
-  while (conflicts < fenceAttempts) {
-    const found = await readWithRetries(execution, request, { ...task, cluster });
-    if (found.kind === "stopped" || found.kind === "lost") return found;
-    const { fresh } = found;
-    if (showsDone(change, fresh, request.id)) return confirmDone(execution, request, { ...task, live: fresh });
-    if (mayBeOverwritten(change, fresh))
-      return unknownOutcome(change, request, "its status has changed since, so the call was not sent again");
-    // A later version of the pod would not stop a late eviction: it names the uid alone.
-    if (change.operation === "create" || fresh === null || isEviction(change.call)) break;
-    // Guarded by the version just read. If this write lands, no call guarded by an earlier version can.
-    const fenced = await fenceObject(cluster, { change, fresh, request });
-    if (fenced.kind === "written") return { kind: "not-done" };
-    if (fenced.kind === "stale") {
-      conflicts += 1;
-      continue;
-    }
-    if (fenced.kind !== "turned-away" || fenced.byOwnWebhook !== true) break;
-
-    const waited = await retries.wait(execution, request, task, fenced);
-    if (waited.kind === "none") break;
-    if (waited.kind !== "again") return waited;
+  for (let conflicts = 0; conflicts < fenceAttempts; ) {
+    const tried = await lookAndFence(execution, request, { ...task, cluster, retries });
+    if (tried.kind === "unfenced") break;
+    if (tried.kind === "conflict") conflicts += 1;
+    else if (tried.kind !== "again") return tried;
   }
   return waitOut(execution, request, { ...task, cluster });
+}
+
+type FenceOutcome =
+  | ResolvedOutcome
+  | { readonly kind: "unfenced" }
+  | { readonly kind: "conflict" }
+  | { readonly kind: "again" };
+
+async function lookAndFence(
+  execution: ExecutionContext,
+  request: Request,
+  task: WaitContext & { readonly cluster: Cluster; readonly retries: ReturnType<typeof throttleRetriesFor> },
+): Promise<FenceOutcome> {
+  const { change, cluster, retries } = task;
+  const found = await readWithRetries(execution, request, task);
+  if (found.kind !== "found") return found;
+
+  const { fresh } = found;
+  if (showsDone(change, fresh, request.id)) return confirmDone(execution, request, { ...task, live: fresh });
+  if (mayBeOverwritten(change, fresh))
+    return unknownOutcome(change, request, "its status has changed since, so the call was not sent again");
+  // A later version of the pod would not stop a late eviction: it names the uid alone.
+  if (change.operation === "create" || fresh === null || isEviction(change.call)) return { kind: "unfenced" };
+
+  // Guarded by the version just read. If this write lands, no call guarded by an earlier version can.
+  const fenced = await fenceObject(cluster, { change, fresh, request });
+  if (fenced.kind === "written") return { kind: "not-done" };
+  if (fenced.kind === "stale") return { kind: "conflict" };
+  if (fenced.kind !== "turned-away" || fenced.byOwnWebhook !== true) return { kind: "unfenced" };
+
+  const waited = await retries.wait(execution, request, task, fenced);
+  return waited.kind === "none" ? { kind: "unfenced" } : waited;
 }
 
 type ReadResult = { readonly kind: "found"; readonly fresh: KubeObject | null } | EarlyOutcome;

@@ -2,36 +2,26 @@
 
 import type { ExecutorEvent, Holder } from "../../approvals/lifecycle/events.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { type KubeValue, textAt } from "../../core/kube/fields.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { noSpans } from "../../core/ports/spans.ts";
-import { isHalt } from "../../core/records/halt.ts";
+import type { Tx } from "../../core/ports/store.ts";
 import type { Goal } from "../../core/records/plan.ts";
 import { awaitsMerge, isApprovedWithRun, type Request } from "../../core/records/request.ts";
 import type { EndFacts } from "../../core/records/types/end-facts.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { clusterConfig } from "../cluster-config.ts";
 import type { Deps } from "../deps.ts";
 import type { ExecutionContext, ExecutionDeps, Watchers } from "../handling.ts";
-import { confirmResult, goalWatcher } from "../hooks.ts";
-import { otherHaltText } from "../request/on-hold.ts";
+import { confirmResult } from "../hooks.ts";
 import { endDuplicatesLater } from "./already-done.ts";
-import { watchEffect } from "./apply-effect.ts";
 import { watchLeaseMs } from "./context.ts";
 import { withNotRestored } from "./not-restored.ts";
 import { withWorkloadNames } from "./scaled-outcomes.ts";
 import { scheduleMark } from "./schedule-mark.ts";
-import { findEntry } from "./setting-entry.ts";
-import { verifyPasskeyStored } from "./store-passkey.ts";
 import { transition } from "./transition.ts";
-import { verifyFields } from "./verify-fields.ts";
-import { verifyJob } from "./verify-job.ts";
 import { verifyManifest } from "./verify-manifest.ts";
 import { verifyServices } from "./verify-services.ts";
-import { requesterNameCheck, watchDrain } from "./watch-drain.ts";
-import { watchStatus } from "./watch-status.ts";
-import { isTemplateGoal, watchTemplate } from "./watch-template.ts";
+import { type GoalWatch, watchGoal } from "./watch-goal.ts";
 
 /** The abort reason at shutdown: another replica must verify the result. */
 export const shutdownReason = "leaving";
@@ -127,22 +117,23 @@ async function verify(execution: ExecutionContext, context: VerifyContext): Prom
     { kind: "ended", ...holder, ...end, facts },
     {
       also: async (tx, next) => {
-        if (next.state === "done" && next.plan.followUp !== null)
-          await tx.jobs.put({
-            id: `follow-up:${next.id}`,
-            kind: "follow-up",
-            request: next.id,
-            dueAt: deps.clock.now(),
-          });
-        if (next.state === "done") await scheduleMark(deps, tx, next);
-        if (next.state === "done") await endDuplicatesLater(deps, tx, next);
-        return next.state === "done" && typeof confirm === "function" ? confirm(tx, next) : null;
+        if (next.state !== "done") return null;
+        await scheduleAfterDone(deps, tx, next);
+        return typeof confirm === "function" ? confirm(tx, next) : null;
       },
     },
   );
   if (!isRefusal(ended) && ended.afterChange !== undefined) execution.checks.start(ended);
   if (isRefusal(ended) && ended.code !== "request-over")
     deps.log.warn("the end of a request was not recorded", { request: request.id, says: ended.message });
+}
+
+async function scheduleAfterDone(deps: Deps, tx: Tx, done: Request): Promise<void> {
+  const { id, plan } = done;
+  if (plan.followUp !== null)
+    await tx.jobs.put({ id: `follow-up:${id}`, kind: "follow-up", request: id, dueAt: deps.clock.now() });
+  await scheduleMark(deps, tx, done);
+  await endDuplicatesLater(deps, tx, done);
 }
 
 const joinFacts = (outcomes: readonly GoalOutcome[]): EndFacts =>
@@ -225,76 +216,6 @@ async function watchGoals(
   }
   const outcomes = await Promise.all(goals.map((goal, index) => watchOne(goal, index, signal)));
   return afterwards(withWorkloadNames(request.plan, outcomes), signal);
-}
-
-interface GoalWatch {
-  readonly request: Request;
-  readonly signal: AbortSignal;
-  readonly progress: (step: Progress) => void;
-  readonly startTimer: () => void;
-}
-
-async function watchGoal(execution: ExecutionContext, goal: Goal, options: GoalWatch): Promise<GoalOutcome> {
-  const { request, signal, progress, startTimer } = options;
-  const { deps, clusters } = execution;
-  if (goal.kind === "setting") {
-    if (goal.setting === "passkey") return verifyPasskeyStored(deps, request, goal.item);
-    const outcome = checkSettingGoal(goal, await deps.store.settings.get(goal.setting));
-    const other = isHalt(goal.setting) && goal.value === false ? await otherHaltText(deps, goal.setting) : null;
-    return other === null ? outcome : { ...outcome, message: `${outcome.message} ${other}` };
-  }
-  if (goal.kind === "effect") return watchEffect(execution, request, goal, { signal, progress });
-  if (goal.kind === "procedure") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
-  const watch = (inner: Goal) => watchGoal(execution, inner, options);
-  if (goal.kind === "commit")
-    return goalWatcher(deps, goal.kind)(execution, { ...goal, watch, startTimer }, options).finally(startTimer);
-  if (goal.kind === "config") return goalWatcher(deps, goal.kind)(execution, { ...goal, watch }, options);
-  if (goal.kind === "canary") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
-  if (goal.kind === "access") return goalWatcher(deps, goal.kind)(execution, goal, { request, signal });
-  const cluster = clusters.get(goal.object.cluster);
-  if (cluster === null) return { kind: "aborted", message: `Cluster ${goal.object.cluster} is no longer configured.` };
-  if (goal.kind === "endpoints") return goalWatcher(deps, goal.kind)(execution, { goal, cluster }, options);
-  if (goal.kind === "drained") {
-    const mayName = requesterNameCheck(execution);
-    return watchDrain(cluster, request.plan, { node: goal.object.name, mayName, clock: deps.clock, signal, progress });
-  }
-  if (goal.kind === "status")
-    return (isTemplateGoal(goal) ? watchTemplate : watchStatus)(cluster, goal, {
-      clock: deps.clock,
-      signal,
-      progress,
-    });
-  if (goal.kind === "present") {
-    const unstablePaths = clusterConfig(deps, goal.object.cluster)?.unstablePaths ?? [];
-    return verifyFields(cluster, request.plan, goal, { unstablePaths, signal, progress });
-  }
-  if (goal.kind === "rollout")
-    return execution.pods.watchRollout(cluster, goal, { plan: request.plan, clock: deps.clock, signal, progress });
-  if (goal.kind === "complete" && request.plan.isManifest === true) return verifyJob(deps, cluster, goal, options);
-  const outcome = await cluster.follow(goal, signal, progress);
-  if (goal.kind === "complete" && goal.validates !== undefined)
-    return goalWatcher(deps, "validation")(
-      execution,
-      { job: goal.object, dataset: goal.validates, ended: outcome },
-      { request, signal },
-    );
-  return outcome;
-}
-
-/** For a halt or a list entry, checks whether it is on or off. For any other setting, compares the digest. */
-function checkSettingGoal(
-  { setting, item, value }: Extract<Goal, { kind: "setting" }>,
-  now: KubeValue<{ digest: string }>,
-): GoalOutcome {
-  if (isHalt(setting) || item !== undefined) {
-    const on = (item === undefined ? now : findEntry(now, item)) !== null;
-    const halt = `The halt of ${setting === "halted" ? "all changes" : "agents"} is ${on ? "in force" : "lifted"}.`;
-    const message = item === undefined ? halt : `${item} is ${on ? "on" : "off"}.`;
-    return { kind: on === value ? "reached" : "failed", message };
-  }
-  const digest = textAt(now, "digest");
-  if (digest === value) return { kind: "reached", message: `The active ${setting} is ${digest}.` };
-  return { kind: "failed", message: `The active ${setting} is ${digest || "none"}, not ${String(value)}.` };
 }
 
 function sumProgress(all: readonly (Progress | null)[]): Progress {

@@ -1,0 +1,39 @@
+// The first stage of a recovery: finds the request, and says whether this process may take it over now.
+
+import type { RequestId } from "../../../core/ids.ts";
+import type { Execution, Request } from "../../../core/records/request.ts";
+import { runsDuringHalt } from "../../../core/records/runs-during-halt.ts";
+import { findSql } from "../../../core/records/sql.ts";
+import type { Deps } from "../../deps.ts";
+import { versionMismatch } from "../../known-version.ts";
+import { haltFor } from "../../request/on-hold.ts";
+import type { JobOutcome } from "../context.ts";
+
+const haltRetryMs = 3_000;
+/** Meanwhile a replica of the version that planned the request can take it. */
+const versionRetryMs = 3_000;
+
+export async function findDueRequest(
+  deps: Deps,
+  id: RequestId,
+): Promise<JobOutcome | { readonly kind: "due"; readonly request: Request }> {
+  const request = await deps.store.requests.get(id);
+  if (request === null || request.execution === null) return { kind: "done" };
+  if (request.state !== "executing" && request.state !== "verifying") return { kind: "done" };
+
+  const { execution } = request;
+  const { clock } = deps;
+  if (clock.now() < execution.leaseUntil) return { kind: "later", at: execution.leaseUntil };
+  if (versionMismatch(deps, request) !== null) return { kind: "later", at: clock.now() + versionRetryMs };
+  if (await waitsForHalt(deps, request, execution)) return { kind: "later", at: clock.now() + haltRetryMs };
+  return { kind: "due", request };
+}
+
+/** Recovery bumps resource versions in the cluster, so it waits during a halt too. */
+async function waitsForHalt({ store }: Deps, request: Request, { steps }: Execution): Promise<boolean> {
+  if (request.state !== "executing" || runsDuringHalt(request)) return false;
+
+  // SQL that was begun is only asked about, and people who halt need that answer.
+  const onlyAsks = findSql(request.plan.changes) !== null && steps.length > 0;
+  return !onlyAsks && (await haltFor(store, request.requester)) !== null;
+}
