@@ -33,10 +33,14 @@ export const isDatabaseVerb = (verb: string): boolean => /^(sql|db)( |$)/.test(v
 /** In `can-i sql orders`, the word after the verb is a database and no target. */
 export const isDatabaseFirst = (verb = ""): boolean => isDatabaseVerb(verb.toLowerCase().replace("-", " "));
 
+/** An outside system may have an effect of the same name, but never one with `database`. */
+export const isSql = (change: Change): change is EffectChange & Required<Pick<EffectChange, "database">> =>
+  change.kind === "effect" && change.effect === sqlVerb && change.database !== undefined;
+
 /** An ended request may have had its input erased. It then has only `database`. */
 export function findSql(changes: readonly Change[]): (SqlInput & { readonly database: string }) | null {
-  const change = changes.find((one) => one.kind === "effect" && one.effect === sqlVerb && one.database !== undefined);
-  return change?.kind === "effect" ? { ...(change.input as SqlInput), database: change.on } : null;
+  const change = changes.find(isSql);
+  return change === undefined ? null : { ...(change.input as SqlInput), database: change.on };
 }
 
 export const sqlFindingsOf = (sql: Partial<SqlInput>): SqlFindings => sql.findings ?? readOldSqlFindings(sql);

@@ -1,6 +1,5 @@
 // What features may use to follow, end and undo temporary changes.
 
-export { stopButton } from "../render/canary-button.ts";
 export { formatHold } from "../temporary/hold-notices.ts";
 export { checkNoTemporaryChange, endEarly, isUnsuspended, temporaryChangeJob } from "../temporary/record.ts";
 export { recordOutcome } from "../temporary/record-undo.ts";

@@ -2,7 +2,7 @@
 
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import { formatApprovalDemands } from "../../approvals/quorum/format-demands.ts";
-import { autoUndoParts, mayStillUndo } from "../../changes/render/auto-undo.ts";
+import { autoUndoParts } from "../../changes/render/auto-undo.ts";
 import {
   deadlineText,
   diffAttachment,
@@ -16,31 +16,19 @@ import {
   undoText,
   warningParts,
 } from "../../changes/render/request.ts";
-import { calledText, pagedParts, remindButtons, voteButtons } from "../../changes/render/review.ts";
+import { calledText, pagedParts } from "../../changes/render/review.ts";
 import { commonRiskParts, riskPartsAround } from "../../changes/render/risks.ts";
 import { shownRisks } from "../../changes/render/shown-risks.ts";
 import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { timedEditParts } from "../../changes/render/timed-edit.ts";
 import { lookingParts, voteParts } from "../../changes/render/votes.ts";
-import {
-  type Button,
-  bold,
-  code,
-  type Message,
-  message,
-  type Part,
-  type Piece,
-  type Text,
-} from "../../core/messages/message.ts";
+import { bold, code, type Message, message, type Part, type Piece, type Text } from "../../core/messages/message.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
-import { isBetweenWrites } from "../../core/records/applied-progress.ts";
 import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import { findRunbookChange } from "../../core/records/plan.ts";
-import { findPodCommand } from "../../core/records/pod-command.ts";
 import {
   activeVotes,
-  awaitsMerge,
   endFactsOf,
   isOver,
   isUnmerged,
@@ -48,22 +36,19 @@ import {
   type Request,
   stateDetail,
 } from "../../core/records/request.ts";
-import { findSql, isSqlRead } from "../../core/records/sql.ts";
 import { hasWrittenNothing } from "../../core/records/unwritten.ts";
-import { isBeforeCommit } from "../../core/sql/write.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
-import { undoButtons, verdictParts } from "./after-change.ts";
-import { brokenPodText, deletionButton } from "./broken-pod.ts";
-import { stopButton } from "./canary-button.ts";
+import { verdictParts } from "./after-change.ts";
+import { brokenPodText } from "./broken-pod.ts";
+import { buttonParts } from "./card-buttons.ts";
 import { incidentParts } from "./card-incident.ts";
 import { cardChangeParts, foldedRiskParts, isWholeOnCard, sortRisks } from "./card-plan.ts";
 import { cardTitle, withShortImages } from "./card-title.ts";
 import { commitStepParts } from "./commit-steps.ts";
 import { cardLookups, contextOnCard, lookupParts, whyParts } from "./context.ts";
 import { drainStepParts } from "./drain-steps.ts";
-import { maintenanceButtons, stepOfferButtons } from "./maintenance-buttons.ts";
-import { endButtons, hasEndButtons, offerButtons, reminderParts } from "./next-buttons.ts";
+import { endButtons, hasEndButtons, reminderParts } from "./next-buttons.ts";
 import { accessText, denialText, outcomeText, unusualStepParts } from "./outcome.ts";
 import { wholeReasonParts } from "./reason.ts";
 import { requesterInResult } from "./requester-mention.ts";
@@ -286,75 +271,6 @@ function progressParts(request: Request, progress: Progress | null): readonly Pa
   const bar: Part = { kind: "progress", done, total, label: message };
   if (broken === undefined) return [bar];
   return [bar, { kind: "text", icon: "warn", text: brokenPodText(broken) }];
-}
-
-function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Part[] {
-  const value = `${request.id}:${request.version}`;
-  if (request.state === "pending" || request.state === "approved") return [votingButtons(request, value)];
-  if (request.state === "executing" && findSql(request.plan.changes)?.batches !== undefined)
-    return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Stop the batches", value }] }];
-  if (findSql(request.plan.changes)?.maintenance !== undefined) return maintenanceButtons(request, value);
-  if (request.state === "failed" && request.execution?.steps[0]?.offer !== undefined) return stepOfferButtons(request);
-  if (isBeforeCommit(request))
-    return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Cancel and roll back", value }] }];
-  if (isBetweenWrites(request))
-    return [{ kind: "buttons", buttons: [{ action: "cancel-request", label: "Stop before the rest", value }] }];
-  if (request.state === "verifying" && findRunbookChange(request.plan) !== undefined)
-    return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Progress", value: `runs ${request.id}` }] }];
-  if (request.state === "verifying" && request.plan.end?.canary !== undefined)
-    return [{ kind: "buttons", buttons: [stopButton(request.id)] }];
-  if (request.state === "verifying") {
-    const watching = mayStillUndo(request) ? "Stop watching, no undo" : "Stop watching";
-    const ending = findPodCommand(request.plan.changes)?.mode === "job" ? "Stop the Job" : watching;
-    const label = awaitsMerge(request) ? "Close the pull request" : ending;
-    const canCancel = isUnmerged(request) || isSqlRead(request.plan.changes);
-    const stop: Button = { action: "cancel-request", label: canCancel ? "Cancel" : label, value };
-    return [
-      { kind: "buttons", buttons: [...undoButtons(request, undoCommand), ...deletionButtons(request, progress), stop] },
-    ];
-  }
-  if (hasEndButtons(request, undoCommand)) {
-    const keep: readonly Button[] = mayStillUndo(request)
-      ? [{ action: "cancel-request", label: "Keep the change", value }]
-      : [];
-    const undo = undoButtons(request, undoCommand);
-    const buttons = [...undo, ...keep, ...endButtons(request, undo.length === 0 ? undoCommand : null)];
-    return [...reminderParts(request), { kind: "buttons", buttons }];
-  }
-  const again = request.state === "failed" && request.execution?.commit?.requestAgain;
-  if (!again) return [];
-  return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Request it again", value: again }] }];
-}
-
-function deletionButtons(request: Request, progress: Progress | null): readonly Button[] {
-  return progress?.broken === undefined ? [] : [deletionButton(request, progress.broken)];
-}
-
-/**
- * Until a request starts, it can be denied and votes can be withdrawn. Everybody sees the same buttons on the card.
- * The two votes and the menu fill one row of a phone.
- */
-function votingButtons(request: Request, value: string): Part {
-  const isPending = request.state === "pending";
-  const looking: Button = { action: "start-looking", label: "I'm looking", value };
-  const notMe: Button = { action: "stop-looking", label: "Not me", value };
-  const takeBack: Button = { action: "withdraw-vote", label: "Take my vote back", value };
-  const buttons = [
-    ...(request.requirement === null ? [] : voteButtons(request)).filter(
-      ({ action }) => isPending || action === "open-deny",
-    ),
-    ...(isPending ? offerButtons(request) : []),
-    // A menu takes only five entries.
-    ...(request.looking === undefined ? [] : [notMe]),
-  ];
-  const more: readonly Button[] = [
-    { action: "show-request", label: "Details", value },
-    ...(isPending ? [looking] : []),
-    ...remindButtons(request),
-    ...(activeVotes(request).length === 0 ? [] : [takeBack]),
-    { action: "cancel-request", label: "Cancel", value },
-  ];
-  return buttons.length === 0 ? { kind: "buttons", buttons: more } : { kind: "buttons", buttons, more };
 }
 
 export function resultMessage(request: Request, undoCommand: string | null): Message {

@@ -1,5 +1,6 @@
 // Posts and updates a canary's status message, and posts its error plot at the end.
 
+import { stopCanaryButton } from "../../changes/kinds/buttons.ts";
 import { listAt, mapAt, numberAt } from "../../core/json/json.ts";
 import {
   type Attachment,
@@ -15,7 +16,6 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { CanaryReading, PlannedCanary } from "../../core/records/canary.ts";
 import type { TemporaryChange } from "../../core/records/temporary-change.ts";
 import { formatDuration } from "../../core/time/duration.ts";
-import { stopButton } from "../../dispatch/api/temporary-changes.ts";
 import { formatShare } from "./verdict.ts";
 
 /** Does nothing for other temporary changes. */
@@ -44,7 +44,7 @@ function canaryMessage(temporary: TemporaryChange, canary: PlannedCanary): Messa
       steps: listSteps(temporary, canary),
     },
     ...sparkline(course?.readings ?? [], canary),
-    ...(isRunning ? [{ kind: "buttons", buttons: [stopButton(id)] } as const] : []),
+    ...(isRunning ? [{ kind: "buttons", buttons: [stopCanaryButton(id)] } as const] : []),
     { kind: "small", text: [code(id)] },
   ]);
 }

@@ -1,0 +1,8 @@
+// The lifecycle of a change in an outside system.
+
+import type { ChangeKind } from "./kind.ts";
+
+export const effectKind: ChangeKind = {
+  buttons: () => null,
+  cancelLabel: () => null,
+};

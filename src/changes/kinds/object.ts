@@ -1,0 +1,10 @@
+// The lifecycle of a change to a Kubernetes object.
+
+import { stopCanaryButton } from "./buttons.ts";
+import type { ChangeKind } from "./kind.ts";
+
+export const objectKind: ChangeKind = {
+  buttons: ({ id, state, plan }) =>
+    state === "verifying" && plan.end?.canary !== undefined ? [stopCanaryButton(id)] : null,
+  cancelLabel: () => null,
+};

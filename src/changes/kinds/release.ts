@@ -1,0 +1,8 @@
+// The lifecycle of a change to a Helm release.
+
+import type { ChangeKind } from "./kind.ts";
+
+export const releaseKind: ChangeKind = {
+  buttons: () => null,
+  cancelLabel: () => null,
+};

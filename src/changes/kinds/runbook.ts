@@ -1,0 +1,9 @@
+// The lifecycle of a runbook's run or schedule. Each of its steps is a request of its own.
+
+import type { ChangeKind } from "./kind.ts";
+
+export const runbookKind: ChangeKind = {
+  buttons: ({ id, state }) =>
+    state === "verifying" ? [{ action: "run-command", label: "Progress", value: `runs ${id}` }] : null,
+  cancelLabel: () => null,
+};

@@ -1,0 +1,8 @@
+// The lifecycle of a change to the bot's own settings.
+
+import type { ChangeKind } from "./kind.ts";
+
+export const settingKind: ChangeKind = {
+  buttons: () => null,
+  cancelLabel: () => null,
+};
