@@ -3,7 +3,6 @@
 
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
-import { findSql } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { auditEffect } from "./audit-events.ts";
 import type { Applied, EventOfKind } from "./events.ts";
@@ -11,23 +10,21 @@ import { requestDetailsHint } from "./messages.ts";
 
 export function cancelLongWork(
   request: Request,
+  message: string,
   { by, reason }: Omit<EventOfKind<"cancel">, "kind">,
 ): Applied | Refusal {
   const stop = `It was cancelled by ${by.name}${formatAgentSuffix(by)}${reason === null ? "" : ` (${reason})`}.`;
-  return stopLongWork(request, stop, { by, details: { reason } });
+  return stopLongWork(request, { stop, message }, { by, details: { reason } });
 }
 
 export function stopLongWork(
   request: Request,
-  stop: string,
+  { stop, message }: { readonly stop: string; readonly message: string },
   audit: Parameters<typeof auditEffect>[2],
 ): Applied | Refusal {
   const { id, state, execution } = request;
   if (state !== "executing" || execution === null || execution.stop !== undefined)
     return refuse("already-so", `${id} is already ending.`, requestDetailsHint(request));
-  const says = findSql(request.plan.changes)?.batches
-    ? "being stopped. Committed batches stay, and its card will say how many."
-    : "being stopped. Its card will say what was done.";
-  const next = { ...request, execution: { ...execution, stop }, says };
+  const next = { ...request, execution: { ...execution, stop }, says: message };
   return { request: next, effects: [auditEffect("execution.stopping", next, audit), { kind: "card" }] };
 }

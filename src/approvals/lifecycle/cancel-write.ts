@@ -2,24 +2,19 @@
 // COMMIT is sent only after its intent is stored, and an ended request stores nothing. So the rollback is certain.
 
 import type { Request } from "../../core/records/request.ts";
-import type { SqlInput } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { isBeforeCommit, withRollbackNote } from "../../core/sql/write.ts";
+import { isBeforeCommit } from "../../core/sql/write.ts";
 import { auditEffect } from "./audit-events.ts";
-import type { Applied, EventOfKind } from "./events.ts";
+import type { Cancel } from "./cancel-ends.ts";
+import type { Applied } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
-interface Cancel extends Pick<EventOfKind<"cancel">, "by" | "reason"> {
-  readonly now: number;
-}
-
-export function cancelWrite(request: Request, sql: SqlInput, { by, reason, now }: Cancel): Applied | Refusal {
+export function cancelWrite(request: Request, rollback: string, { by, reason, now }: Cancel): Applied | Refusal {
   const { id, execution } = request;
   if (execution === null || !isBeforeCommit(request)) {
     const message = `${id} can't be cancelled any more: its transaction is committing or has ended.`;
     return refuse("execution-started", message, requestDetailsHint(request));
   }
-  const rollback = withRollbackNote("Nothing is committed: its transaction is being rolled back.", sql);
   const steps = execution.steps.map((step) => ({ ...step, state: "refused", says: rollback }) as const);
   const next: Request = {
     ...request,

@@ -1,8 +1,8 @@
 // Lifecycle steps for a request that is replanned, expires or is superseded.
 
+import { kindOfPlan } from "../../changes/kinds/index.ts";
 import { isBetweenWrites, withWrittenObjects } from "../../core/records/applied-progress.ts";
 import { effectChanges } from "../../core/records/plan.ts";
-import { isPodCommand } from "../../core/records/pod-command.ts";
 import { activeVotes, type Request, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { requireEach } from "../policy/strictest.ts";
@@ -170,7 +170,7 @@ export function supersede(
   { now }: LifecycleContext,
 ): Applied | Refusal {
   const isWaiting = request.state === "verifying" || isBetweenWrites(request);
-  if (!isWaiting || !interruptingVerbs.has(event.verb) || request.plan.changes.some(isPodCommand))
+  if (!isWaiting || !interruptingVerbs.has(event.verb) || !kindOfPlan(request.plan).canBeSuperseded)
     return refuse(
       "target-locked",
       `${request.id} is still changing the same object: ${request.plan.title}.`,

@@ -1,15 +1,26 @@
 // The lifecycle of a commit. As a pull request, it changes nothing until it is merged.
 
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
-import type { ChangeKind } from "./kind.ts";
+import type { Cancellation, ChangeKind } from "./kind.ts";
 
 export const commitKind: ChangeKind = {
   buttons: () => null,
   cancelLabel,
+  onCancel,
+  canBeSuperseded: true,
 };
 
 function cancelLabel(request: Request): string | null {
   if (isUnmerged(request)) return "Cancel";
   // The objects that were changed beside the pull request stay as they are.
   return awaitsMerge(request) ? "Close the pull request" : null;
+}
+
+function onCancel(request: Request): Cancellation {
+  // A merge that was already sent may still succeed.
+  const isMergeSent = typeof request.execution?.commit?.sentAt === "number";
+  if (isUnmerged(request) && !isMergeSent) return { does: "withdraw" };
+  return awaitsMerge(request) && request.plan.end !== undefined
+    ? { does: "close-pull-request" }
+    : { does: "end-watch" };
 }

@@ -5,4 +5,6 @@ import type { ChangeKind } from "./kind.ts";
 export const effectKind: ChangeKind = {
   buttons: () => null,
   cancelLabel: () => null,
+  onCancel: () => ({ does: "end-watch" }),
+  canBeSuperseded: true,
 };

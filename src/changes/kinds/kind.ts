@@ -9,4 +9,22 @@ export interface ChangeKind {
   readonly buttons: (request: Request) => readonly Button[] | null;
   /** The label of the usual cancel button during verification. null if cancelling only stops the watch. */
   readonly cancelLabel: (request: Request) => string | null;
+  /** What cancelling does once the request has started. Only `stop` and `roll-back` can interrupt a write. */
+  readonly onCancel: (request: Request) => Cancellation;
+  /** Whether a later request for the same object, such as a rollback, may end the wait for this one's result. */
+  readonly canBeSuperseded: boolean;
 }
+
+export type Cancellation =
+  /** Nothing has changed, so the request ends as cancelled. */
+  | { readonly does: "withdraw" }
+  /** What was written stays, and its result is no longer watched. */
+  | { readonly does: "end-watch" }
+  /** The same, but the change has suspended an app for a pull request, which is now closed. */
+  | { readonly does: "close-pull-request" }
+  /** The work goes on without the bot, so its outcome is unknown. */
+  | { readonly does: "leave-running"; readonly message: string; readonly stopsJob: boolean }
+  /** The runner is asked to stop. The request stays open until the runner has found out what was done. */
+  | { readonly does: "stop"; readonly message: string }
+  /** The transaction is rolled back, unless its COMMIT may have been sent. */
+  | { readonly does: "roll-back"; readonly message: string };

@@ -7,4 +7,6 @@ export const objectKind: ChangeKind = {
   buttons: ({ id, state, plan }) =>
     state === "verifying" && plan.end?.canary !== undefined ? [stopCanaryButton(id)] : null,
   cancelLabel: () => null,
+  onCancel: () => ({ does: "end-watch" }),
+  canBeSuperseded: true,
 };

@@ -6,4 +6,6 @@ export const runbookKind: ChangeKind = {
   buttons: ({ id, state }) =>
     state === "verifying" ? [{ action: "run-command", label: "Progress", value: `runs ${id}` }] : null,
   cancelLabel: () => null,
+  onCancel: () => ({ does: "end-watch" }),
+  canBeSuperseded: true,
 };
