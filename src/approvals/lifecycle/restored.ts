@@ -1,11 +1,8 @@
 // The two steps of a request that was open in a restored backup: it needs its approvals again, or it ends.
 
+import { kindOfPlan } from "../../changes/kinds/index.ts";
 import type { Nonce } from "../../core/ids.ts";
-import { isPodCommand, mayStillRun } from "../../core/records/pod-command.ts";
-import { activeVotes, isUnmerged, type Request, voidBreakGlassUse } from "../../core/records/request.ts";
-import { findSql, isSqlRead } from "../../core/records/sql.ts";
-import { formatReadEffects } from "../../core/sql/read-effects.ts";
-import { counted } from "../../core/text/plural.ts";
+import { activeVotes, type Request, voidBreakGlassUse } from "../../core/records/request.ts";
 import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { auditEffect } from "./audit-events.ts";
 import type { Applied, Effect } from "./events.ts";
@@ -54,7 +51,7 @@ export function reopen(request: Request, { nonce, now }: { readonly nonce: Nonce
 
 /** Ends the request on a new card, since the old one may show what happened after the backup. */
 export function endAfterRestore(request: Request, now: number): Applied {
-  const { state, message } = describeEnd(request);
+  const { state, message } = kindOfPlan(request.plan).endAfterRestore(request, why);
   const next: Request = {
     ...request,
     revision: request.revision + 1,
@@ -70,28 +67,6 @@ export function endAfterRestore(request: Request, now: number): Applied {
     request: next,
     effects: [ended, { kind: "free-locks" }, { kind: "card" }, ...digestEffects(request, next, now)],
   };
-}
-
-function describeEnd(request: Request): { readonly state: Request["state"]; readonly message: string } {
-  if (isSqlRead(request.plan.changes))
-    return {
-      state: "failed",
-      message: `The read does not run, because ${why}. ${formatReadEffects(findSql(request.plan.changes))}`,
-    };
-  if (request.execution !== null && request.plan.changes.some(isPodCommand))
-    return { state: "unknown", message: `It is no longer watched, because ${why}. ${mayStillRun}` };
-  if (request.state === "verifying" && !isUnmerged(request))
-    return { state: "unconfirmed", message: `It was written, and is no longer watched, because ${why}.` };
-  if (findSql(request.plan.changes)?.batches !== undefined) {
-    const rows = counted(request.execution?.steps[0]?.batch?.before?.changed.total ?? 0, "changed row");
-    const done = `It may be partly or fully done: the backup knows of ${rows}, and later batches may have committed.`;
-    return {
-      state: "unknown",
-      message: `It does not continue, because ${why}. ${done} Requesting it again starts over.`,
-    };
-  }
-  const check = "It may have run after that backup: check before you request it again.";
-  return { state: "unknown", message: `It does not run, because ${why}. ${check}` };
 }
 
 /** Stops the holder from recording more. The first change counts as possibly sent, so that a temporary one is undone. */

@@ -2,12 +2,15 @@
 
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
 import type { Cancellation, ChangeKind } from "./kind.ts";
+import { mayHaveRun, unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const commitKind: ChangeKind = {
   buttons: () => null,
   cancelLabel,
   onCancel,
   canBeSuperseded: true,
+  mayReopenAfterRestore: false,
+  endAfterRestore: (request, why) => (isUnmerged(request) ? mayHaveRun(why) : unconfirmedOrUnknown(request, why)),
 };
 
 function cancelLabel(request: Request): string | null {

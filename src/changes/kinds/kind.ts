@@ -13,6 +13,10 @@ export interface ChangeKind {
   readonly onCancel: (request: Request) => Cancellation;
   /** Whether a later request for the same object, such as a rollback, may end the wait for this one's result. */
   readonly canBeSuperseded: boolean;
+  /** Whether a waiting request may be approved again after a restore. That is safe only if a second run finds the first. */
+  readonly mayReopenAfterRestore: boolean;
+  /** How a request ends that was open in a restored backup, and is not reopened. `why` follows "because". */
+  readonly endAfterRestore: (request: Request, why: string) => RestoredEnd;
 }
 
 export type Cancellation =
@@ -28,3 +32,8 @@ export type Cancellation =
   | { readonly does: "stop"; readonly message: string }
   /** The transaction is rolled back, unless its COMMIT may have been sent. */
   | { readonly does: "roll-back"; readonly message: string };
+
+export interface RestoredEnd {
+  readonly state: "failed" | "unconfirmed" | "unknown";
+  readonly message: string;
+}

@@ -2,6 +2,7 @@
 
 import { stopCanaryButton } from "./buttons.ts";
 import type { ChangeKind } from "./kind.ts";
+import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const objectKind: ChangeKind = {
   buttons: ({ id, state, plan }) =>
@@ -9,4 +10,6 @@ export const objectKind: ChangeKind = {
   cancelLabel: () => null,
   onCancel: () => ({ does: "end-watch" }),
   canBeSuperseded: true,
+  mayReopenAfterRestore: true,
+  endAfterRestore: unconfirmedOrUnknown,
 };

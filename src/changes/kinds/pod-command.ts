@@ -2,13 +2,16 @@
 
 import { findPodCommand, jobIsBeingDeleted, mayStillRun } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
-import type { Cancellation, ChangeKind } from "./kind.ts";
+import type { Cancellation, ChangeKind, RestoredEnd } from "./kind.ts";
+import { mayHaveRun } from "./restored-ends.ts";
 
 export const podCommandKind: ChangeKind = {
   buttons: () => null,
   cancelLabel: (request) => (runsInJob(request) ? "Stop the Job" : null),
   onCancel,
   canBeSuperseded: false,
+  mayReopenAfterRestore: false,
+  endAfterRestore,
 };
 
 const runsInJob = ({ plan }: Request): boolean => findPodCommand(plan.changes)?.mode === "job";
@@ -19,4 +22,9 @@ function onCancel(request: Request): Cancellation {
 
   const stopsJob = runsInJob(request);
   return { does: "leave-running", message: stopsJob ? jobIsBeingDeleted : mayStillRun, stopsJob };
+}
+
+function endAfterRestore({ execution }: Request, why: string): RestoredEnd {
+  if (execution === null) return mayHaveRun(why);
+  return { state: "unknown", message: `It is no longer watched, because ${why}. ${mayStillRun}` };
 }

@@ -1,6 +1,7 @@
 // The lifecycle of a runbook's run or schedule. Each of its steps is a request of its own.
 
 import type { ChangeKind } from "./kind.ts";
+import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const runbookKind: ChangeKind = {
   buttons: ({ id, state }) =>
@@ -8,4 +9,6 @@ export const runbookKind: ChangeKind = {
   cancelLabel: () => null,
   onCancel: () => ({ does: "end-watch" }),
   canBeSuperseded: true,
+  mayReopenAfterRestore: false,
+  endAfterRestore: unconfirmedOrUnknown,
 };

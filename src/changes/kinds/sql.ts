@@ -3,15 +3,20 @@
 import type { Button } from "../../core/messages/message.ts";
 import type { Request } from "../../core/records/request.ts";
 import { findSql, isSqlRead } from "../../core/records/sql.ts";
+import { formatReadEffects } from "../../core/sql/read-effects.ts";
 import { findSqlWrite, isBeforeCommit, withRollbackNote } from "../../core/sql/write.ts";
+import { counted } from "../../core/text/plural.ts";
 import { cancelButton, stepOfferButtons } from "./buttons.ts";
-import type { Cancellation, ChangeKind } from "./kind.ts";
+import type { Cancellation, ChangeKind, RestoredEnd } from "./kind.ts";
+import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const sqlKind: ChangeKind = {
   buttons,
   cancelLabel: ({ plan }) => (isSqlRead(plan.changes) ? "Cancel" : null),
   onCancel,
   canBeSuperseded: true,
+  mayReopenAfterRestore: false,
+  endAfterRestore,
 };
 
 function buttons(request: Request): readonly Button[] | null {
@@ -32,4 +37,19 @@ function onCancel({ plan }: Request): Cancellation {
 
   const message = withRollbackNote("Nothing is committed: its transaction is being rolled back.", write);
   return { does: "roll-back", message };
+}
+
+function endAfterRestore(request: Request, why: string): RestoredEnd {
+  const { plan, state, execution } = request;
+  const sql = findSql(plan.changes);
+  if (isSqlRead(plan.changes))
+    return { state: "failed", message: `The read does not run, because ${why}. ${formatReadEffects(sql)}` };
+  if (state === "verifying" || sql?.batches === undefined) return unconfirmedOrUnknown(request, why);
+
+  const rows = counted(execution?.steps[0]?.batch?.before?.changed.total ?? 0, "changed row");
+  const done = `It may be partly or fully done: the backup knows of ${rows}, and later batches may have committed.`;
+  return {
+    state: "unknown",
+    message: `It does not continue, because ${why}. ${done} Requesting it again starts over.`,
+  };
 }

@@ -1,6 +1,7 @@
 // Resets requests after a restore, so that none runs on the backup's approvals or runs a second time.
 
 import { endAfterRestore, reopen } from "../../approvals/lifecycle/restored.ts";
+import { kindOfChange } from "../../changes/kinds/index.ts";
 import { newNonce } from "../../core/ids.ts";
 import type { JobKind, Tx } from "../../core/ports/store.ts";
 import { unlimited } from "../../core/ports/store.ts";
@@ -34,7 +35,7 @@ export async function resetRequests(deps: Deps, tx: Tx): Promise<void> {
 
 /**
  * A request is reopened only if it can't run twice: its planned start is still to come, or it sets a state that the bot
- * compares before it writes. Any other kind of change, including kinds that are added later, ends its request.
+ * compares before it writes. Any other request ends.
  */
 export function mayAskAgain(request: Request, now: number): boolean {
   const { plan, requirement, execution, under, undoes, isUnreadable, expiresAt } = request;
@@ -45,7 +46,7 @@ export function mayAskAgain(request: Request, now: number): boolean {
   if ((plan.notBefore ?? 0) > now) return true;
   // A change that ends by itself leaves no trace of having run.
   if ((plan.access ?? plan.end ?? plan.timed) !== undefined || isRepeatable(request)) return false;
-  return plan.changes.length > 0 && plan.changes.every(({ kind }) => kind === "object" || kind === "setting");
+  return plan.changes.length > 0 && plan.changes.every((change) => kindOfChange(change).mayReopenAfterRestore);
 }
 
 async function* requestsWithJob(tx: Tx, kind: JobKind): AsyncGenerator<Request> {
