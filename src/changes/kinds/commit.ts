@@ -1,16 +1,21 @@
 // The lifecycle of a commit. As a pull request, it changes nothing until it is merged.
 
+import type { Json } from "../../core/json/json.ts";
+import type { CommitChange } from "../../core/records/git.ts";
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
 import type { Cancellation, ChangeKind } from "./kind.ts";
 import { mayHaveRun, unconfirmedOrUnknown } from "./restored-ends.ts";
 
-export const commitKind: ChangeKind = {
+export const commitKind: ChangeKind<CommitChange> = {
   buttons: () => null,
   cancelLabel,
   onCancel,
   canBeSuperseded: true,
   mayReopenAfterRestore: false,
   endAfterRestore: (request, why) => (isUnmerged(request) ? mayHaveRun(why) : unconfirmedOrUnknown(request, why)),
+  isRepeatable: () => false,
+  comparedContent,
+  isReachedBy: () => false,
 };
 
 function cancelLabel(request: Request): string | null {
@@ -26,4 +31,8 @@ function onCancel(request: Request): Cancellation {
   return awaitsMerge(request) && request.plan.end !== undefined
     ? { does: "close-pull-request" }
     : { does: "end-watch" };
+}
+
+function comparedContent({ identity, repository, branch, files }: CommitChange): Json {
+  return [identity, repository, branch, files.map(({ path, after }) => [path, after])];
 }

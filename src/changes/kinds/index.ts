@@ -1,7 +1,7 @@
 // Holds every kind of change, and finds the kind of a change or of a plan.
 
 import { memoizeWeak } from "../../core/async/memoize.ts";
-import type { Plan, PlannedChange } from "../../core/records/plan.ts";
+import type { EffectChange, Plan, PlannedChange } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import { isSql } from "../../core/records/sql.ts";
 import { commitKind } from "./commit.ts";
@@ -17,7 +17,11 @@ import { sqlKind } from "./sql.ts";
 /** SQL and commands in pods are stored and digested as effects. Only here are they kinds of their own. */
 type KindName = PlannedChange["kind"] | "sql" | "pod-command";
 
-const kinds: Readonly<Record<KindName, ChangeKind>> = {
+type ChangeOf<K extends KindName> = K extends PlannedChange["kind"]
+  ? Extract<PlannedChange, { kind: K }>
+  : EffectChange;
+
+const kinds: { readonly [K in KindName]: ChangeKind<ChangeOf<K>> } = {
   object: objectKind,
   setting: settingKind,
   release: releaseKind,

@@ -1,10 +1,15 @@
 // Lists the questions that each kind of change answers about the lifecycle of its request.
 
+import type { Json } from "../../core/json/json.ts";
 import type { Button } from "../../core/messages/message.ts";
+import type { Plan, PlannedChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 
-/** No question is optional, so a new kind does not compile until it has answered all of them. */
-export interface ChangeKind {
+/**
+ * No question is optional, so a new kind does not compile until it has answered all of them.
+ * Ask `kindOfChange` the questions that take a change, and `kindOfPlan` those that take a request or a plan.
+ */
+export interface ChangeKind<C extends PlannedChange = PlannedChange> {
   /** The buttons that replace the usual ones on the card, from the start on. null keeps the usual ones. */
   readonly buttons: (request: Request) => readonly Button[] | null;
   /** The label of the usual cancel button during verification. null if cancelling only stops the watch. */
@@ -17,6 +22,13 @@ export interface ChangeKind {
   readonly mayReopenAfterRestore: boolean;
   /** How a request ends that was open in a restored backup, and is not reopened. `why` follows "because". */
   readonly endAfterRestore: (request: Request, why: string) => RestoredEnd;
+
+  /** Whether making the change twice differs from making it once, whatever values it writes. */
+  isRepeatable(change: C): boolean;
+  /** What is equal in two requests for the same change. null if no other request may take this one's place. */
+  comparedContent(change: C): Json | null;
+  /** Whether `done` has left the state that `wanted` asks for, although it made another change. */
+  readonly isReachedBy: (wanted: Plan, done: Plan) => boolean;
 }
 
 export type Cancellation =

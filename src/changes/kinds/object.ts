@@ -1,10 +1,16 @@
 // The lifecycle of a change to a Kubernetes object.
 
+import { type Json, mapAt } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { fieldDifferences } from "../../kubernetes/diff.ts";
+import { isChangeApplied } from "../is-applied.ts";
 import { stopCanaryButton } from "./buttons.ts";
 import type { ChangeKind } from "./kind.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
-export const objectKind: ChangeKind = {
+export const objectKind: ChangeKind<PreviewedChange> = {
   buttons: ({ id, state, plan }) =>
     state === "verifying" && plan.end?.canary !== undefined ? [stopCanaryButton(id)] : null,
   cancelLabel: () => null,
@@ -12,4 +18,22 @@ export const objectKind: ChangeKind = {
   canBeSuperseded: true,
   mayReopenAfterRestore: true,
   endAfterRestore: unconfirmedOrUnknown,
+  isRepeatable: () => false,
+  comparedContent,
+  isReachedBy,
 };
+
+function comparedContent({ object, operation, before, after }: PreviewedChange): Json {
+  const fields = after && fieldDifferences(before, after).map((diff) => [diff.path, diff.after ?? null]);
+  return [fullName(object), object.uid, operation, mapAt(before, "status"), fields];
+}
+
+function isReachedBy(wanted: Plan, done: Plan): boolean {
+  const [changes, applied] = [objectChanges(wanted.changes), objectChanges(done.changes)];
+  if (changes.length === 0) return false;
+
+  return changes.every((change) => {
+    const same = applied.find(({ object }) => fullName(object) === fullName(change.object));
+    return same !== undefined && same.object.uid === change.object.uid && isChangeApplied(change, same.after);
+  });
+}

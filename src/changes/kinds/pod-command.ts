@@ -1,17 +1,22 @@
 // The lifecycle of a command in a pod.
 
+import type { EffectChange } from "../../core/records/plan.ts";
 import { findPodCommand, jobIsBeingDeleted, mayStillRun } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Cancellation, ChangeKind, RestoredEnd } from "./kind.ts";
 import { mayHaveRun } from "./restored-ends.ts";
 
-export const podCommandKind: ChangeKind = {
+export const podCommandKind: ChangeKind<EffectChange> = {
   buttons: () => null,
   cancelLabel: (request) => (runsInJob(request) ? "Stop the Job" : null),
   onCancel,
   canBeSuperseded: false,
   mayReopenAfterRestore: false,
   endAfterRestore,
+  isRepeatable: () => true,
+  // Only its requester gets the output, so another person's request is no substitute.
+  comparedContent: () => null,
+  isReachedBy: () => false,
 };
 
 const runsInJob = ({ plan }: Request): boolean => findPodCommand(plan.changes)?.mode === "job";

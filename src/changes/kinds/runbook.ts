@@ -1,9 +1,10 @@
 // The lifecycle of a runbook's run or schedule. Each of its steps is a request of its own.
 
+import type { RunbookChange } from "../../core/records/planned-runbook.ts";
 import type { ChangeKind } from "./kind.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
-export const runbookKind: ChangeKind = {
+export const runbookKind: ChangeKind<RunbookChange> = {
   buttons: ({ id, state }) =>
     state === "verifying" ? [{ action: "run-command", label: "Progress", value: `runs ${id}` }] : null,
   cancelLabel: () => null,
@@ -11,4 +12,7 @@ export const runbookKind: ChangeKind = {
   canBeSuperseded: true,
   mayReopenAfterRestore: false,
   endAfterRestore: unconfirmedOrUnknown,
+  isRepeatable: () => true,
+  comparedContent: (change) => JSON.stringify(change),
+  isReachedBy: () => false,
 };

@@ -1,13 +1,17 @@
 // The lifecycle of a change to the bot's own settings.
 
+import type { SettingChange } from "../../core/records/plan.ts";
 import type { ChangeKind } from "./kind.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
-export const settingKind: ChangeKind = {
+export const settingKind: ChangeKind<SettingChange> = {
   buttons: () => null,
   cancelLabel: () => null,
   onCancel: () => ({ does: "end-watch" }),
   canBeSuperseded: true,
   mayReopenAfterRestore: true,
   endAfterRestore: unconfirmedOrUnknown,
+  isRepeatable: () => false,
+  comparedContent: (change) => JSON.stringify(change),
+  isReachedBy: () => false,
 };

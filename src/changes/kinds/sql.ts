@@ -1,6 +1,7 @@
 // The lifecycle of SQL: a read, a write in one transaction, a write in batches, or maintenance.
 
 import type { Button } from "../../core/messages/message.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { findSql, isSqlRead } from "../../core/records/sql.ts";
 import { formatReadEffects } from "../../core/sql/read-effects.ts";
@@ -10,13 +11,17 @@ import { cancelButton, stepOfferButtons } from "./buttons.ts";
 import type { Cancellation, ChangeKind, RestoredEnd } from "./kind.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
-export const sqlKind: ChangeKind = {
+export const sqlKind: ChangeKind<EffectChange> = {
   buttons,
   cancelLabel: ({ plan }) => (isSqlRead(plan.changes) ? "Cancel" : null),
   onCancel,
   canBeSuperseded: true,
   mayReopenAfterRestore: false,
   endAfterRestore,
+  isRepeatable: () => true,
+  // Only its requester gets the output, so another person's request is no substitute.
+  comparedContent: () => null,
+  isReachedBy: () => false,
 };
 
 function buttons(request: Request): readonly Button[] | null {

@@ -1,5 +1,6 @@
 // Ends a request whose goal is already reached, right before it would run or once another request reaches it.
 
+import { isChangeApplied } from "../../changes/is-applied.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import { atDynamicPath, textAt } from "../../core/kube/fields.ts";
@@ -14,7 +15,7 @@ import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import type { Deps } from "../deps.ts";
 import type { ExecutionContext } from "../handling.ts";
 import { findPrivateIncident } from "../privacy/request-incident.ts";
-import { isChangeApplied, isRepeatable, isSameChange, reachesSameGoal } from "../request/same-change.ts";
+import { isRepeatable, isSameChange, reachesSameGoal } from "../request/same-change.ts";
 import { listSimilarRequests, waitingStates } from "../request/similar-requests.ts";
 import { transition } from "./transition.ts";
 
