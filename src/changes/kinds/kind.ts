@@ -1,0 +1,51 @@
+// Lists the questions that each kind of change answers about the lifecycle of its request.
+
+import type { Json } from "../../core/json/json.ts";
+import type { Button } from "../../core/messages/message.ts";
+import type { Plan, PlannedChange } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+
+/**
+ * No question is optional, so a new kind does not compile until it has answered all of them.
+ * Ask `kindOfChange` the questions that take a change, and `kindOfPlan` those that take a request or a plan.
+ */
+export interface ChangeKind<C extends PlannedChange = PlannedChange> {
+  /** The buttons that replace the usual ones on the card, from the start on. null keeps the usual ones. */
+  readonly buttons: (request: Request) => readonly Button[] | null;
+  /** The label of the usual cancel button during verification. null if cancelling only stops the watch. */
+  readonly cancelLabel: (request: Request) => string | null;
+  /** What cancelling does once the request has started. Only `stop` and `roll-back` can interrupt a write. */
+  readonly onCancel: (request: Request) => Cancellation;
+  /** Whether a later request for the same object, such as a rollback, may end the wait for this one's result. */
+  readonly canBeSuperseded: boolean;
+  /** Whether a waiting request may be approved again after a restore. That is safe only if a second run finds the first. */
+  readonly mayReopenAfterRestore: boolean;
+  /** How a request ends that was open in a restored backup, and is not reopened. `why` follows "because". */
+  readonly endAfterRestore: (request: Request, why: string) => RestoredEnd;
+
+  /** Whether making the change twice differs from making it once, whatever values it writes. */
+  isRepeatable(change: C): boolean;
+  /** What is equal in two requests for the same change. null if no other request may take this one's place. */
+  comparedContent(change: C): Json | null;
+  /** Whether `done` has left the state that `wanted` asks for, although it made another change. */
+  readonly isReachedBy: (wanted: Plan, done: Plan) => boolean;
+}
+
+export type Cancellation =
+  /** Nothing has changed, so the request ends as cancelled. */
+  | { readonly does: "withdraw" }
+  /** What was written stays, and its result is no longer watched. */
+  | { readonly does: "end-watch" }
+  /** The same, but the change has suspended an app for a pull request, which is now closed. */
+  | { readonly does: "close-pull-request" }
+  /** The work goes on without the bot, so its outcome is unknown. */
+  | { readonly does: "leave-running"; readonly message: string; readonly stopsJob: boolean }
+  /** The runner is asked to stop. The request stays open until the runner has found out what was done. */
+  | { readonly does: "stop"; readonly message: string }
+  /** The transaction is rolled back, unless its COMMIT may have been sent. */
+  | { readonly does: "roll-back"; readonly message: string };
+
+export interface RestoredEnd {
+  readonly state: "failed" | "unconfirmed" | "unknown";
+  readonly message: string;
+}
