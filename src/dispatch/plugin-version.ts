@@ -1,6 +1,12 @@
 // Checks that a stored request still has the plugin that planned it.
 
-import { pluginOfVerb, pluginSystemName, pluginVersion, readPlugins, shortHash } from "../core/config/plugins.ts";
+import {
+  pluginDifferences,
+  pluginOfVerb,
+  pluginSystemName,
+  pluginVersion,
+  readPlugins,
+} from "../core/config/plugins.ts";
 import type { PluginVersion } from "../core/records/types/plan.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import type { Deps } from "./deps.ts";
@@ -15,11 +21,6 @@ export function checkSamePlugin(
   if (difference !== undefined)
     return refuse("plugin-unavailable", `The plugin ${planned.name} ${difference}.`, listHint);
   return [...verbs.values()].find(({ system }) => system === pluginSystemName(planned.name))?.unavailable ?? null;
-}
-
-export function pluginDifferences(before: PluginVersion, after: PluginVersion): readonly string[] {
-  if (before.sha256 !== after.sha256) return [`has other code now (${shortHash(before)} → ${shortHash(after)})`];
-  return before.settings === after.settings ? [] : ["has other settings now"];
 }
 
 /** For the verb of a stored request. */

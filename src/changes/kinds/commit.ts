@@ -1,9 +1,10 @@
 // The lifecycle of a commit. As a pull request, it changes nothing until it is merged.
 
 import type { Json } from "../../core/json/json.ts";
-import type { CommitChange } from "../../core/records/git.ts";
+import { type CommitChange, findCommit } from "../../core/records/git.ts";
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
 import type { Cancellation, ChangeKind } from "./kind.ts";
+import { lineDrift } from "./line-drift.ts";
 import { mayHaveRun, unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const commitKind: ChangeKind<CommitChange> = {
@@ -16,6 +17,8 @@ export const commitKind: ChangeKind<CommitChange> = {
   isRepeatable: () => false,
   comparedContent,
   isReachedBy: () => false,
+  drift: lineDrift,
+  driftCauses: (_before, after) => findCommit(after.changes)?.drift ?? [],
 };
 
 function cancelLabel(request: Request): string | null {

@@ -1,9 +1,11 @@
 // The lifecycle of a change in an outside system.
 
+import { pluginDifferences } from "../../core/config/plugins.ts";
 import type { Json } from "../../core/json/json.ts";
-import type { EffectChange } from "../../core/records/plan.ts";
+import { type EffectChange, effectChanges, type Plan } from "../../core/records/plan.ts";
 import { isStatement } from "../../core/records/statement.ts";
 import type { ChangeKind } from "./kind.ts";
+import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const effectKind: ChangeKind<EffectChange> = {
@@ -16,9 +18,17 @@ export const effectKind: ChangeKind<EffectChange> = {
   isRepeatable: () => false,
   comparedContent,
   isReachedBy: () => false,
+  drift: lineDrift,
+  driftCauses: pluginDrift,
 };
 
 /** Pointing to a request with secret values would confirm a guess. Statements have keys of their own. */
 function comparedContent(change: EffectChange): Json | null {
   return change.unshown !== undefined || isStatement(change) ? null : JSON.stringify(change);
+}
+
+function pluginDrift(before: Plan, after: Plan): readonly string[] {
+  const was = effectChanges(before.changes)[0]?.plugin;
+  const is = effectChanges(after.changes)[0]?.plugin;
+  return was && is ? pluginDifferences(was, is).map((difference) => `the plugin ${is.name} ${difference}`) : [];
 }

@@ -29,6 +29,11 @@ export interface ChangeKind<C extends PlannedChange = PlannedChange> {
   comparedContent(change: C): Json | null;
   /** Whether `done` has left the state that `wanted` asks for, although it made another change. */
   readonly isReachedBy: (wanted: Plan, done: Plan) => boolean;
+
+  /** The drift of one change: tells the voters how it differs now that it was planned again. */
+  drift(before: C, after: C): readonly string[];
+  /** What has changed around the plan, such as its branch or its plugin. The voters read it before the drift. */
+  readonly driftCauses: (before: Plan, after: Plan) => readonly string[];
 }
 
 export type Cancellation =

@@ -5,9 +5,11 @@ import { fullName } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
+import { boundDifferences } from "../bound-fields.ts";
 import { isChangeApplied } from "../is-applied.ts";
 import { stopCanaryButton } from "./buttons.ts";
 import type { ChangeKind } from "./kind.ts";
+import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const objectKind: ChangeKind<PreviewedChange> = {
@@ -21,6 +23,8 @@ export const objectKind: ChangeKind<PreviewedChange> = {
   isRepeatable: () => false,
   comparedContent,
   isReachedBy,
+  drift: (before, after) => lineDrift(before, after, boundDifferences(before, after)),
+  driftCauses: () => [],
 };
 
 function comparedContent({ object, operation, before, after }: PreviewedChange): Json {

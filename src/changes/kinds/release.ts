@@ -5,6 +5,7 @@ import type { Json } from "../../core/json/json.ts";
 import { type ReleaseChange, releaseIn } from "../../core/records/helm.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { ChangeKind } from "./kind.ts";
+import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const releaseKind: ChangeKind<ReleaseChange> = {
@@ -17,6 +18,8 @@ export const releaseKind: ChangeKind<ReleaseChange> = {
   isRepeatable: ({ action }) => action === "test",
   comparedContent,
   isReachedBy,
+  drift: lineDrift,
+  driftCauses: () => [],
 };
 
 function comparedContent(change: ReleaseChange): Json {

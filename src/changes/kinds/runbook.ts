@@ -2,6 +2,7 @@
 
 import type { RunbookChange } from "../../core/records/planned-runbook.ts";
 import type { ChangeKind } from "./kind.ts";
+import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const runbookKind: ChangeKind<RunbookChange> = {
@@ -15,4 +16,6 @@ export const runbookKind: ChangeKind<RunbookChange> = {
   isRepeatable: () => true,
   comparedContent: (change) => JSON.stringify(change),
   isReachedBy: () => false,
+  drift: lineDrift,
+  driftCauses: () => [],
 };

@@ -2,6 +2,7 @@
 
 import type { SettingChange } from "../../core/records/plan.ts";
 import type { ChangeKind } from "./kind.ts";
+import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const settingKind: ChangeKind<SettingChange> = {
@@ -14,4 +15,6 @@ export const settingKind: ChangeKind<SettingChange> = {
   isRepeatable: () => false,
   comparedContent: (change) => JSON.stringify(change),
   isReachedBy: () => false,
+  drift: lineDrift,
+  driftCauses: () => [],
 };

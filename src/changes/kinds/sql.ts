@@ -9,6 +9,7 @@ import { findSqlWrite, isBeforeCommit, withRollbackNote } from "../../core/sql/w
 import { counted } from "../../core/text/plural.ts";
 import { cancelButton, stepOfferButtons } from "./buttons.ts";
 import type { Cancellation, ChangeKind, RestoredEnd } from "./kind.ts";
+import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const sqlKind: ChangeKind<EffectChange> = {
@@ -22,6 +23,8 @@ export const sqlKind: ChangeKind<EffectChange> = {
   // Only its requester gets the output, so another person's request is no substitute.
   comparedContent: () => null,
   isReachedBy: () => false,
+  drift,
+  driftCauses: () => [],
 };
 
 function buttons(request: Request): readonly Button[] | null {
@@ -57,4 +60,15 @@ function endAfterRestore(request: Request, why: string): RestoredEnd {
     state: "unknown",
     message: `It does not continue, because ${why}. ${done} Requesting it again starts over.`,
   };
+}
+
+function drift(before: EffectChange, after: EffectChange): readonly string[] {
+  const known = reachOf(before);
+  const added = reachOf(after).filter((line) => !known.includes(line));
+  return added.length > 0 ? added.map((line) => `reaches more: ${line}`) : lineDrift(before, after);
+}
+
+function reachOf(change: EffectChange): readonly string[] {
+  const sql = findSql([change]);
+  return [...(sql?.effects ?? []), ...(sql?.preview?.cascade ?? [])];
 }

@@ -54,6 +54,11 @@ export function pluginVersion({ name, sha256, servers }: PluginEntry): PluginVer
 
 export const shortHash = ({ sha256 }: Pick<PluginEntry, "sha256">): string => sha256.slice(0, 12);
 
+export function pluginDifferences(before: PluginVersion, after: PluginVersion): readonly string[] {
+  if (before.sha256 !== after.sha256) return [`has other code now (${shortHash(before)} → ${shortHash(after)})`];
+  return before.settings === after.settings ? [] : ["has other settings now"];
+}
+
 export const pluginVerbName = (plugin: string, verb: string): string => `${plugin}/${verb}`;
 export const pluginSystemName = (plugin: string): string => `plugin-${plugin}`;
 export const isPluginSystem = (system: string): boolean => system.startsWith(pluginSystemName(""));

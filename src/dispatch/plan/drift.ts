@@ -1,26 +1,16 @@
 // Describes for the voters what changed between two plans of one request.
 
-import { boundDifferences } from "../../changes/bound-fields.ts";
 import { briefValue } from "../../changes/format.ts";
+import { kindOfChange, kindOfPlan } from "../../changes/kinds/index.ts";
+import { lineDrift } from "../../changes/kinds/line-drift.ts";
 import { changeView } from "../../changes/view.ts";
 import { digestOf } from "../../core/json/digest.ts";
-import { mapAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
 import { describeAffected } from "../../core/policy/affected.ts";
-import { findCommit } from "../../core/records/git.ts";
-import {
-  type EffectChange,
-  effectChanges,
-  objectChanges,
-  type Plan,
-  type PlannedChange,
-} from "../../core/records/plan.ts";
-import { isPodCommand } from "../../core/records/pod-command.ts";
-import { findSql } from "../../core/records/sql.ts";
+import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
-import { pluginDifferences } from "../plugin-version.ts";
 import { newlyDeleted } from "./newly-deleted.ts";
 import { riskContent } from "./plan-digest.ts";
 
@@ -28,7 +18,7 @@ const maxLines = 30;
 
 /** Names every difference that the digest covers, so that no approval is requested again without a reason. */
 export function planChanges(before: Plan, after: Plan): readonly string[] {
-  const lines = [...(findCommit(after.changes)?.drift ?? []), ...pluginLines(before, after)];
+  const lines = [...kindOfPlan(after).driftCauses(before, after)];
   if (before.title !== after.title) lines.push(`“${before.title}” became “${after.title}”`);
   const old = new Map(before.changes.map((change) => [changeName(change), change]));
   for (const change of after.changes) {
@@ -51,43 +41,11 @@ export function planChanges(before: Plan, after: Plan): readonly string[] {
     : [...lines.slice(0, maxLines), `and ${lines.length - maxLines} more lines; the new card has the whole diff`];
 }
 
-function pluginLines(before: Plan, after: Plan): readonly string[] {
-  const was = effectChanges(before.changes)[0]?.plugin;
-  const is = effectChanges(after.changes)[0]?.plugin;
-  return was && is ? pluginDifferences(was, is).map((difference) => `the plugin ${is.name} ${difference}`) : [];
-}
-
 /** Describes how two changes of the same object or setting differ. */
 function changeDifferences(before: PlannedChange, after: PlannedChange): readonly string[] {
-  if (isPodCommand(before) && isPodCommand(after)) return podDifferences(before, after);
-  const [had = [], has = []] = [before, after]
-    .map((change) => findSql([change]))
-    .map((sql) => [...(sql?.effects ?? []), ...(sql?.preview?.cascade ?? [])]);
-  const added = has.filter((line) => !had.includes(line));
-  if (added.length > 0) return added.map((line) => `reaches more: ${line}`);
-  const [was, is] = [changeView(before), changeView(after)];
-  const [then, now] = [was.lines(), is.lines()];
-  const fields = new Set(now.map(changedField));
-  const kept = then
-    .filter((line) => !fields.has(changedField(line)))
-    .map((line) => `would keep ${changedField(line)} as it is`);
-  const boundLines = before.kind === "object" && after.kind === "object" ? boundDifferences(before, after) : [];
-  const different = [...boundLines, ...now.filter((line) => !then.includes(line)), ...kept];
-  const [call, newer] = [was.call(), is.call()];
-  if (different.length > 0 || call === null || newer === null) return different;
-  const isSame = digestOf(call.content) === digestOf(newer.content);
-  return isSame ? [] : [`would be written by another call: ${newer.summary}`];
+  const kind = kindOfChange(after);
+  return kind === kindOfChange(before) ? kind.drift(before, after) : lineDrift(before, after);
 }
-
-function podDifferences(was: EffectChange, is: EffectChange): readonly string[] {
-  const differences = fieldDifferences({ ...was.input, ...mapAt(was.before) }, { ...is.input, ...mapAt(is.before) });
-  return differences.map(({ path, before, after }) => {
-    const cause = path === "revision" || path === "template" ? "comes after a rollout, with" : "has";
-    return `${cause} another ${path}: ${briefValue(before)} → ${briefValue(after)}`;
-  });
-}
-
-const changedField = (line: string): string => line.split(": ")[0] ?? line;
 
 function riskLines(before: Plan, after: Plan): readonly string[] {
   const [then, now] = [new Set(before.risks.map(riskContent)), new Set(after.risks.map(riskContent))];
