@@ -2,6 +2,7 @@
 
 import { pluginDifferences } from "../../core/config/plugins.ts";
 import type { Json } from "../../core/json/json.ts";
+import { isHttpCall } from "../../core/records/http-call.ts";
 import { type EffectChange, effectChanges, type Plan } from "../../core/records/plan.ts";
 import { isStatement } from "../../core/records/statement.ts";
 import type { ChangeKind } from "./kind.ts";
@@ -15,6 +16,11 @@ export const effectKind: ChangeKind<EffectChange> = {
   canBeSuperseded: true,
   mayReopenAfterRestore: false,
   endAfterRestore: unconfirmedOrUnknown,
+  // A plain HTTP call leaves no trace. The effect itself may forbid it too.
+  maySendAgain: (change) => !isHttpCall(change),
+  recoversDuringHalt: () => false,
+  goalAwaitsPerson: () => false,
+  goalIfUnwatched: () => "unconfirmed",
   isRepeatable: () => false,
   comparedContent,
   isReachedBy: () => false,

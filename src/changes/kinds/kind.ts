@@ -23,6 +23,18 @@ export interface ChangeKind<C extends PlannedChange = PlannedChange> {
   /** How a request ends that was open in a restored backup, and is not reopened. `why` follows "because". */
   readonly endAfterRestore: (request: Request, why: string) => RestoredEnd;
 
+  /**
+   * Whether a call without an answer may be sent again, although nothing keeps it from still arriving. It is asked only
+   * after the bot has waited for that call, and found no trace of it.
+   */
+  maySendAgain(change: C, request: Request, now: number): boolean;
+  /** Whether its recovery only asks what was done, and so goes on during a halt. */
+  readonly recoversDuringHalt: (request: Request) => boolean;
+  /** Whether its goal first waits for a person. The time limit of its verification starts only after that. */
+  readonly goalAwaitsPerson: (request: Request) => boolean;
+  /** What is known of its goal if nobody may watch it. `unchanged`: nothing can have come of it. */
+  readonly goalIfUnwatched: (request: Request) => "unchanged" | "unconfirmed" | "unknown";
+
   /** Whether making the change twice differs from making it once, whatever values it writes. */
   isRepeatable(change: C): boolean;
   /** What is equal in two requests for the same change. null if no other request may take this one's place. */

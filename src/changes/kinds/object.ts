@@ -11,6 +11,7 @@ import { stopCanaryButton } from "./buttons.ts";
 import type { ChangeKind } from "./kind.ts";
 import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
+import { maySendObjectAgain } from "./send-again.ts";
 
 export const objectKind: ChangeKind<PreviewedChange> = {
   buttons: ({ id, state, plan }) =>
@@ -20,6 +21,10 @@ export const objectKind: ChangeKind<PreviewedChange> = {
   canBeSuperseded: true,
   mayReopenAfterRestore: true,
   endAfterRestore: unconfirmedOrUnknown,
+  maySendAgain: maySendObjectAgain,
+  recoversDuringHalt: () => false,
+  goalAwaitsPerson: () => false,
+  goalIfUnwatched: () => "unconfirmed",
   isRepeatable: () => false,
   comparedContent,
   isReachedBy,

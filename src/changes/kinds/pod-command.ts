@@ -16,6 +16,10 @@ export const podCommandKind: ChangeKind<EffectChange> = {
   canBeSuperseded: false,
   mayReopenAfterRestore: false,
   endAfterRestore,
+  maySendAgain: () => false,
+  recoversDuringHalt: () => false,
+  goalAwaitsPerson: () => false,
+  goalIfUnwatched: () => "unknown",
   isRepeatable: () => true,
   // Only its requester gets the output, so another person's request is no substitute.
   comparedContent: () => null,

@@ -19,6 +19,11 @@ export const sqlKind: ChangeKind<EffectChange> = {
   canBeSuperseded: true,
   mayReopenAfterRestore: false,
   endAfterRestore,
+  maySendAgain: () => false,
+  // People who halt need to know whether it has committed.
+  recoversDuringHalt: ({ execution }) => (execution?.steps.length ?? 0) > 0,
+  goalAwaitsPerson: () => false,
+  goalIfUnwatched: () => "unconfirmed",
   isRepeatable: () => true,
   // Only its requester gets the output, so another person's request is no substitute.
   comparedContent: () => null,

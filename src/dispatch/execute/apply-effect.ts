@@ -2,12 +2,12 @@
 // The intent is recorded before the call. An unknown outcome is looked up, never guessed.
 
 import { effectView } from "../../changes/effect.ts";
+import { kindOfChange } from "../../changes/kinds/index.ts";
 import { poll } from "../../core/async/poll.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import type { Effect, EffectState, SendOutcome } from "../../core/ports/effects.ts";
 import { isHttpCall, notReadBackNote } from "../../core/records/http-call.ts";
 import type { EffectChange, Goal } from "../../core/records/plan.ts";
-import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionContext, ExecutionDeps } from "../handling.ts";
@@ -115,8 +115,8 @@ async function judgeAfterCall(
   if (effect.mayBePartial) return unknownOutcome(change, describeDoubt(state, step));
   if (state !== "undone") return handleRefusal(execution, request, task, formatUnexpected(change, state));
 
-  const leavesNoTrace = isHttpCall(change) || isPodCommand(change);
-  if (leavesNoTrace && step?.state === "unknown") return unknownOutcome(change, step.says);
+  const maySendAgain = kindOfChange(change).maySendAgain(change, request, execution.deps.clock.now());
+  if (!maySendAgain && step?.state === "unknown") return unknownOutcome(change, step.says);
   if (effect.retry === "never") return unknownOutcome(change, "what was sent may still come");
 
   const refusal = await task.maySend(request);

@@ -1,8 +1,8 @@
 // Finds out whether a call with an unknown outcome took effect, and makes sure that it can't land late.
 // The mark is written as the requester, because the bot would otherwise need write access everywhere.
 
-import type { V1Job } from "@kubernetes/client-node";
-import { listAt, numberAt, textAt, type WithStates } from "../../core/kube/fields.ts";
+import { kindOfChange } from "../../changes/kinds/index.ts";
+import { textAt } from "../../core/kube/fields.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { fullName, isEviction, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
 import type { WriteOutcome } from "../../core/ports/cluster-writes.ts";
@@ -131,25 +131,10 @@ async function waitOut(
   const after = await readFresh(cluster, change);
   if (isRefusal(after)) return unknownOutcome(change, request, after.message);
   if (showsDone(change, after, request.id)) return confirmDone(execution, request, { ...task, live: after });
-  if (after === null && mayCreateAgain(change, request, deps.clock.now())) return { kind: "not-done" };
-  // Evicting the same pod twice is harmless.
-  return isEviction(change.call)
-    ? { kind: "not-done" }
-    : unknownOutcome(change, request, "the call may still arrive late");
-}
 
-/**
- * A run has no person to check the outcome, and the server accepts only one of two POSTs with the same name. The exception
- * is an object that its owner or its TTL may have removed since, because it could have done its work already.
- */
-function mayCreateAgain(
-  { call, operation, after }: WithStates<PreviewedChange, V1Job>,
-  request: Request,
-  now: number,
-): boolean {
-  if (request.under === undefined || operation !== "create" || call.method !== "POST") return false;
-  const ttlMs = numberAt(after, Infinity, "spec", "ttlSecondsAfterFinished") * 1_000;
-  return listAt(call.body, "metadata", "ownerReferences").length === 0 && now < request.createdAt + ttlMs;
+  const isNameTaken = change.operation === "create" && after !== null;
+  if (!isNameTaken && kindOfChange(change).maySendAgain(change, request, deps.clock.now())) return { kind: "not-done" };
+  return unknownOutcome(change, request, "the call may still arrive late");
 }
 
 /** The call landed. Nobody read its answer, so the object is compared with the approved change here. */

@@ -1,12 +1,13 @@
 // Watches the goals of a written request, and marks it done only after they are verified.
 
 import type { ExecutorEvent, Holder } from "../../approvals/lifecycle/events.ts";
+import { kindOfPlan } from "../../changes/kinds/index.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { noSpans } from "../../core/ports/spans.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Goal } from "../../core/records/plan.ts";
-import { awaitsMerge, isApprovedWithRun, type Request } from "../../core/records/request.ts";
+import { isApprovedWithRun, type Request } from "../../core/records/request.ts";
 import type { EndFacts } from "../../core/records/types/end-facts.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -79,7 +80,7 @@ export async function followGoals(execution: ExecutionContext, context: VerifyCo
   const startTimer = (): void => {
     timer ??= deps.clock.wait(request.plan.verifyWithinMs, stop).then(() => timeout.abort());
   };
-  if (!awaitsMerge(request)) startTimer();
+  if (!kindOfPlan(request.plan).goalAwaitsPerson(request)) startTimer();
   let isLost = false;
   const lost = (): void => {
     isLost = true;

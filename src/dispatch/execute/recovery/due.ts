@@ -1,9 +1,9 @@
 // The first stage of a recovery: finds the request, and says whether this process may take it over now.
 
+import { kindOfPlan } from "../../../changes/kinds/index.ts";
 import type { RequestId } from "../../../core/ids.ts";
-import type { Execution, Request } from "../../../core/records/request.ts";
+import type { Request } from "../../../core/records/request.ts";
 import { runsDuringHalt } from "../../../core/records/runs-during-halt.ts";
-import { findSql } from "../../../core/records/sql.ts";
 import type { Deps } from "../../deps.ts";
 import { versionMismatch } from "../../known-version.ts";
 import { haltFor } from "../../request/on-hold.ts";
@@ -25,15 +25,13 @@ export async function findDueRequest(
   const { clock } = deps;
   if (clock.now() < execution.leaseUntil) return { kind: "later", at: execution.leaseUntil };
   if (versionMismatch(deps, request) !== null) return { kind: "later", at: clock.now() + versionRetryMs };
-  if (await waitsForHalt(deps, request, execution)) return { kind: "later", at: clock.now() + haltRetryMs };
+  if (await waitsForHalt(deps, request)) return { kind: "later", at: clock.now() + haltRetryMs };
   return { kind: "due", request };
 }
 
 /** Recovery bumps resource versions in the cluster, so it waits during a halt too. */
-async function waitsForHalt({ store }: Deps, request: Request, { steps }: Execution): Promise<boolean> {
+async function waitsForHalt({ store }: Deps, request: Request): Promise<boolean> {
   if (request.state !== "executing" || runsDuringHalt(request)) return false;
-
-  // SQL that was begun is only asked about, and people who halt need that answer.
-  const onlyAsks = findSql(request.plan.changes) !== null && steps.length > 0;
-  return !onlyAsks && (await haltFor(store, request.requester)) !== null;
+  if (kindOfPlan(request.plan).recoversDuringHalt(request)) return false;
+  return (await haltFor(store, request.requester)) !== null;
 }

@@ -2,10 +2,10 @@
 
 import type { Holder } from "../../../approvals/lifecycle/events.ts";
 import { unreadableRequestRefusal } from "../../../approvals/lifecycle/unreadable.ts";
+import { kindOfPlan } from "../../../changes/kinds/index.ts";
 import { releaseIn } from "../../../core/records/helm.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
-import { isPodCommand } from "../../../core/records/pod-command.ts";
-import { isUnmerged, type Request } from "../../../core/records/request.ts";
+import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { clusterConfig } from "../../cluster-config.ts";
 import type { ExecutionContext, ExecutionDeps } from "../../handling.ts";
@@ -52,8 +52,9 @@ function uncheckedEnd(
   refusal: Refusal,
 ): { outcome: "failed" | "unknown" | "unconfirmed"; message: string } {
   const why = `It was interrupted, and can't be checked as the requester: ${refusal.message}`;
-  if (isUnmerged(request)) return { outcome: "failed", message: `The bot merges nothing. ${why}` };
-  if (request.state === "verifying" && !request.plan.changes.some(isPodCommand))
+  const goal = kindOfPlan(request.plan).goalIfUnwatched(request);
+  if (goal === "unchanged") return { outcome: "failed", message: `The bot merges nothing. ${why}` };
+  if (request.state === "verifying" && goal === "unconfirmed")
     return { outcome: "unconfirmed", message: `Not confirmed. ${why}` };
   if ((request.execution?.steps.length ?? 0) === 0) return { outcome: "failed", message: `Nothing was sent. ${why}` };
   return {
