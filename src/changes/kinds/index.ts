@@ -34,7 +34,9 @@ const kinds: { readonly [K in KindName]: ChangeKind<ChangeOf<K>> } = {
 
 export function kindOfChange(change: PlannedChange): ChangeKind {
   if (isSql(change)) return kinds.sql;
-  return isPodCommand(change) ? kinds["pod-command"] : kinds[change.kind];
+  if (isPodCommand(change)) return kinds["pod-command"];
+  // A later version may have stored a kind that this one lacks. It never runs here, but must end like any other.
+  return Object.hasOwn(kinds, change.kind) ? kinds[change.kind] : kinds.effect;
 }
 
 /**
