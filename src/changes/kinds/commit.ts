@@ -2,12 +2,14 @@
 
 import type { Json } from "../../core/json/json.ts";
 import { type CommitChange, findCommit } from "../../core/records/git.ts";
+import { changedObjects } from "../../core/records/plan.ts";
 import { awaitsMerge, isUnmerged, type Request } from "../../core/records/request.ts";
 import type { Cancellation, ChangeKind } from "./kind.ts";
 import { lineDrift } from "./line-drift.ts";
 import { mayHaveRun, unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const commitKind: ChangeKind<CommitChange> = {
+  alsoLocks: (change) => changedObjects([change]),
   buttons: () => null,
   cancelLabel,
   onCancel,

@@ -9,6 +9,7 @@ import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const effectKind: ChangeKind<EffectChange> = {
+  alsoLocks: () => [],
   buttons: () => null,
   cancelLabel: () => null,
   onCancel: () => ({ does: "end-watch" }),

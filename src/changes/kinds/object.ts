@@ -13,6 +13,7 @@ import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const objectKind: ChangeKind<PreviewedChange> = {
+  alsoLocks: () => [],
   buttons: ({ id, state, plan }) =>
     state === "verifying" && plan.end?.canary !== undefined ? [stopCanaryButton(id)] : null,
   cancelLabel: () => null,

@@ -10,6 +10,7 @@ import type { Cancellation, ChangeKind, RestoredEnd } from "./kind.ts";
 import { mayHaveRun } from "./restored-ends.ts";
 
 export const podCommandKind: ChangeKind<EffectChange> = {
+  alsoLocks: () => [],
   buttons: () => null,
   cancelLabel: (request) => (runsInJob(request) ? "Stop the Job" : null),
   onCancel,

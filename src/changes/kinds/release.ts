@@ -3,12 +3,14 @@
 import { canonicalJson } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
 import { type ReleaseChange, releaseIn } from "../../core/records/helm.ts";
-import type { Plan } from "../../core/records/plan.ts";
+import { changedObjects, type Plan } from "../../core/records/plan.ts";
 import type { ChangeKind } from "./kind.ts";
 import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const releaseKind: ChangeKind<ReleaseChange> = {
+  // Helm applies the unchanged objects too, and would overwrite what another request writes during its hooks.
+  alsoLocks: (change) => [...changedObjects([change]), ...change.unchanged],
   buttons: () => null,
   cancelLabel: () => null,
   onCancel: () => ({ does: "end-watch" }),

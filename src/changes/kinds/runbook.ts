@@ -6,6 +6,7 @@ import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const runbookKind: ChangeKind<RunbookChange> = {
+  alsoLocks: () => [],
   buttons: ({ id, state }) =>
     state === "verifying" ? [{ action: "run-command", label: "Progress", value: `runs ${id}` }] : null,
   cancelLabel: () => null,

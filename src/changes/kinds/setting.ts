@@ -6,6 +6,7 @@ import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const settingKind: ChangeKind<SettingChange> = {
+  alsoLocks: () => [],
   buttons: () => null,
   cancelLabel: () => null,
   onCancel: () => ({ does: "end-watch" }),

@@ -13,6 +13,7 @@ import { lineDrift } from "./line-drift.ts";
 import { unconfirmedOrUnknown } from "./restored-ends.ts";
 
 export const sqlKind: ChangeKind<EffectChange> = {
+  alsoLocks: () => [],
   buttons,
   cancelLabel: ({ plan }) => (isSqlRead(plan.changes) ? "Cancel" : null),
   onCancel,
