@@ -14,6 +14,7 @@ import { unconfirmedOrUnknown } from "./restored-ends.ts";
 import { maySendObjectAgain } from "./send-again.ts";
 
 export const objectKind: ChangeKind<PreviewedChange> = {
+  alsoLocks: () => [],
   buttons: ({ id, state, plan }) =>
     state === "verifying" && plan.end?.canary !== undefined ? [stopCanaryButton(id)] : null,
   cancelLabel: () => null,
