@@ -2,7 +2,7 @@
 
 import type { ObjectRef } from "../core/kube/kube.ts";
 import type { ObjectChange } from "../core/records/object-change.ts";
-import { type Refusal, refuse } from "../core/refusal.ts";
+import { type Refusal, refuse, withCause } from "../core/refusal.ts";
 
 export const hiddenName = "(hidden)";
 
@@ -15,10 +15,11 @@ export function displayedPath({ call, isHidden }: Pick<ObjectChange, "call" | "i
 }
 
 /** Takes the place of the cluster's own words, which name the object. */
-export function hiddenRefusal({ code }: Refusal): Refusal {
-  return refuse(
+export function hiddenRefusal({ code, cause }: Refusal): Refusal {
+  const hidden = refuse(
     code,
     `A call about a pod that the requester may not read has failed (${code}).`,
     "Somebody who may read all pods of the node gets the cluster's reason by the same command.",
   );
+  return cause === undefined ? hidden : withCause(cause, hidden);
 }

@@ -51,6 +51,8 @@ export type RefusalCause =
   | "no-answer"
   | "no-answer-from-token-endpoint"
   | "row-security"
+  /** An admission webhook gave the API server no answer, so nothing was stored. */
+  | "webhook-unreachable"
   | "no-credential"
   | "no-similar-verb"
   /** A name may be mistyped, although the code is not one of syntax. */

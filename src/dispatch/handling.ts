@@ -108,6 +108,8 @@ export type ApplyOutcome =
   | { readonly kind: "waits"; readonly request: Request; readonly index: number }
   /** Stopped at a change. All earlier changes are written. */
   | { readonly kind: "stopped"; readonly outcome: "failed" | "unknown"; readonly message: string }
+  /** A fault may pass, so the rest is tried again. `afterMs` is how long the server has asked to wait. */
+  | { readonly kind: "held"; readonly message: string; readonly afterMs?: number }
   /** The runner is shutting down. Another one must do the remaining changes. */
   | { readonly kind: "left" }
   /** Another runner holds the request: nothing more is done or recorded here. */
@@ -120,7 +122,10 @@ export interface ChangeStep<C extends PlannedChange> {
   readonly index: number;
   readonly change: C;
   readonly holder: Holder;
+  /** The record of an earlier call, unless that was surely not sent. */
   readonly known?: StepRecord | undefined;
+  /** An earlier call has left no trace, and nothing keeps it from still arriving. */
+  readonly mayArrive?: boolean;
 }
 
 export interface PlanStep<C extends PlannedChange = PlannedChange> extends ChangeStep<C> {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import type { Message } from "../../demo/slack/records.ts";
+import { minuteMs } from "../../src/core/time/duration.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   ask,
@@ -91,25 +92,30 @@ test("Guarantee (execution): After an interrupted write the bot checks the clust
       },
     );
   }
-  await t.test("nothing can be looked up: unknown, and the asker is told that a person must look", async () => {
-    faultOnce(testEnv.cluster, isWriteTo("away"), { reset: true }, () =>
-      testEnv.cluster.failNext({ path: /\/deployments\/away/ }, { status: 503, times: 20 }),
-    );
-    const card = await approved(here, "restart shop/away", "away");
-    const end = await until(testEnv, card, "a person must look");
-    assert.match(JSON.stringify(end.blocks), /Outcome unknown for/);
-    clock.jump(rateLimitRefillMs);
-    const told = await testEnv.slack.waitForMessage(
-      (message) =>
-        message.channel === testEnv.slack.channel("#payments")?.id &&
-        message.text.includes(idOf(card)) &&
-        message.text.includes("was interrupted"),
-    );
-    assert.ok(JSON.stringify(told.blocks).includes(ana), "the asker is named");
-    assert.equal(writesFor(testEnv.cluster, idOf(card)).length, 1);
-    testEnv.cluster.clearFaults();
-  });
-  await t.test("a creation cannot be fenced: waited out, then a person must look", async () => {
+  await t.test(
+    "nothing can be looked up until the approval expires: unknown, and the asker is told that a person must look",
+    async () => {
+      faultOnce(testEnv.cluster, isWriteTo("away"), { reset: true }, () =>
+        testEnv.cluster.failNext({ path: /\/deployments\/away/ }, { status: 503, times: Infinity }),
+      );
+      const card = await approved(here, "restart shop/away", "away");
+      await withFastTime(clock, until(testEnv, card, "Waiting to try again"));
+      clock.jump(15 * minuteMs);
+      const end = await withFastTime(clock, until(testEnv, card, "a person must look"));
+      assert.match(JSON.stringify(end.blocks), /Outcome unknown for/);
+      clock.jump(rateLimitRefillMs);
+      const told = await testEnv.slack.waitForMessage(
+        (message) =>
+          message.channel === testEnv.slack.channel("#payments")?.id &&
+          message.text.includes(idOf(card)) &&
+          message.text.includes("was interrupted"),
+      );
+      assert.ok(JSON.stringify(told.blocks).includes(ana), "the asker is named");
+      assert.equal(writesFor(testEnv.cluster, idOf(card)).length, 1);
+      testEnv.cluster.clearFaults();
+    },
+  );
+  await t.test("a creation cannot be fenced: waited out, then sent again", async () => {
     const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: made\n  namespace: shop\ndata:\n  a: b\n";
     clock.jump(rateLimitRefillMs);
     await testEnv.slack.as(ana).command("#payments", "/ops", "apply");
@@ -121,7 +127,10 @@ test("Guarantee (execution): After an interrupted write the bot checks the clust
     await testEnv.vote(ben, card, "approve");
     await testEnv.vote(finn, card, "approve");
     await until(testEnv, card, "did not answer the write");
-    await withFastTime(clock, until(testEnv, card, "may still arrive late"));
-    assert.equal(writesFor(testEnv.cluster, idOf(card)).length, 1);
+    await withFastTime(clock, until(testEnv, card, "is done and verified"));
+    assert.deepEqual(
+      writesFor(testEnv.cluster, idOf(card)).map(({ done }) => done),
+      [false, true],
+    );
   });
 });

@@ -329,7 +329,7 @@ async function interrupted(text: string, path: RegExp, name: string): Promise<vo
   testEnv.cluster.clearFaults();
   validated(name, "gx-failed", 0.4);
   await start();
-  await sees(new RegExp(`Not sent again: .*data/${name} is closed`));
+  await sees(new RegExp(`Stopped: .*data/${name} is closed`));
 }
 
 test("Guarantee (data quality): An interrupted change is retried only if its quality gate is still open", async () => {

@@ -139,13 +139,13 @@ describe("a start from the store", () => {
     assert.deepEqual(told(card, /NOT returned/), []);
   });
 
-  test("a webhook that stays unreachable fails the write after a minute", async (t) => {
+  test("a webhook that stays unreachable holds the write, and the card says why", async (t) => {
     t.after(() => cluster.clearFaults());
     await testEnv.startBot(options);
     failOwnWebhook(Number.POSITIVE_INFINITY);
     await soon(
       await start("scale shop/never 3"),
-      /For a minute the cluster could not reach the bot's admission webhook/,
+      /Waiting to try again.*The cluster could not reach the bot's admission webhook/,
     );
     assert.equal(replicas("never"), 2);
   });

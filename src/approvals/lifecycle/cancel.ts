@@ -3,7 +3,7 @@
 import { kindOfPlan } from "../../changes/kinds/index.ts";
 import type { Cancellation } from "../../changes/kinds/kind.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import { isBetweenWrites } from "../../core/records/applied-progress.ts";
+import { isBetweenWrites, isHeld } from "../../core/records/applied-progress.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
@@ -11,6 +11,7 @@ import { closePullRequest, endCalledOff, endWatch, leaveRunning, withdraw } from
 import { cancelLongWork, stopLongWork } from "./cancel-long-work.ts";
 import { cancelWrite } from "./cancel-write.ts";
 import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
+import { cancelHeld } from "./hold.ts";
 import { requestDetailsHint } from "./messages.ts";
 
 /** Before the start, cancels the request. From then on, its kind of change says what cancelling does. */
@@ -22,8 +23,10 @@ export function cancel(
   const refusal = checkMayCancel(request, by);
   if (refusal !== null) return refusal;
 
-  const cancellation = cancellationOf(request);
   const event = { by, reason, now };
+  if (isHeld(request)) return checkNoStepOfRun(request) ?? cancelHeld(request, event);
+
+  const cancellation = cancellationOf(request);
   switch (cancellation.does) {
     case "stop":
       return cancelLongWork(request, cancellation.message, event);
@@ -85,7 +88,11 @@ function checkMayEnd(request: Request): Refusal | null {
       `${request.id} can't be cancelled any more: its changes are being written.`,
       "When it is done, press “Plan the undo” on its card.",
     );
-  // Its run would treat that as a failure, and undo while a Job is still running.
+  return checkNoStepOfRun(request);
+}
+
+/** Its run would treat the end as a failure, and undo while a Job is still running. */
+function checkNoStepOfRun(request: Request): Refusal | null {
   if (request.under?.run !== undefined && request.execution !== null)
     return refuse(
       "execution-started",

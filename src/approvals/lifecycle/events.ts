@@ -143,6 +143,8 @@ export type ExecutorEvent =
   | { readonly kind: "already-done"; readonly by: RequestId | null; readonly digest: Digest }
   /** `message`: what it waits for, if the card should show that. */
   | ({ readonly kind: "heartbeat"; readonly leaseMs: number; readonly message?: string } & Holder)
+  /** A fault may pass. The holder does nothing more, and recovery goes on at `until`. */
+  | ({ readonly kind: "held"; readonly why: string; readonly until: number } & Holder)
   | ({ readonly kind: "step-recorded"; readonly step: StepRecord } & Holder)
   /** Changes that waited for an earlier write have had their dry run, and were decided again. */
   | ({ readonly kind: "previewed"; readonly planned: Pick<Plan, "changes" | "services"> } & Holder)

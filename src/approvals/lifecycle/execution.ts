@@ -1,6 +1,6 @@
 // Lifecycle steps of an approved request: record its writes under a fence, and store the outcome.
 
-import { withWrittenObjects } from "../../core/records/applied-progress.ts";
+import { hasLanded, withWrittenObjects } from "../../core/records/applied-progress.ts";
 import { isHttpCall } from "../../core/records/http-call.ts";
 import { podCommandDetails } from "../../core/records/pod-command.ts";
 import type { Execution, Request, StepRecord } from "../../core/records/request.ts";
@@ -97,7 +97,7 @@ export function onStepRecorded(
     return { request: { ...request, execution: { ...held.execution, steps: [step] }, says: step.says }, effects: [] };
   }
   const isCommit = isIntent && prior?.state === "intended" && !prior.transaction && step.transaction !== undefined;
-  if (!isCommit && (prior?.state === step.state || (isIntent && prior !== undefined && prior.state !== "unknown")))
+  if (!isCommit && isRecordedAlready(prior, step))
     return refuse(
       "already-so",
       `Change ${step.index + 1} of ${request.id} is already ${prior?.state}.`,
@@ -106,9 +106,19 @@ export function onStepRecorded(
   const steps = [...held.execution.steps.filter((other) => other.index !== step.index), step].sort(
     (a, b) => a.index - b.index,
   );
-  const next: Request = { ...request, execution: { ...held.execution, steps }, says: step.says };
+  const execution = hasLanded(step) ? withoutHold(held.execution) : held.execution;
+  const next: Request = { ...request, execution: { ...execution, steps }, says: step.says };
   return { request: next, effects: [stepAudit(next, step), { kind: "card" }] };
 }
+
+/** A change gets another intent only after its call was not sent, or got no answer. */
+function isRecordedAlready(prior: StepRecord | undefined, step: StepRecord): boolean {
+  if (prior === undefined) return false;
+  if (step.state !== "intended") return prior.state === step.state;
+  return prior.state !== "unknown" && prior.state !== "not-started";
+}
+
+const withoutHold = ({ hold: _, ...execution }: Execution): Execution => execution;
 
 function stepAudit(request: Request, step: StepRecord): Effect {
   const { index, object, state, says, resourceVersion, auditId } = step;
@@ -122,7 +132,8 @@ function stepAudit(request: Request, step: StepRecord): Effect {
   const isRolledBack = "statement" in command && findSql(changes)?.maintenance === undefined;
   // The host of a plugin reports a refusal only if no write was accepted or lost.
   const isOfPlugin = changes.some((change) => change.kind === "effect" && change.plugin !== undefined);
-  const known = state === "refused" && (isRolledBack || isOfPlugin) && { known: "not-written" };
+  const isUnwritten = state === "not-started" || (state === "refused" && (isRolledBack || isOfPlugin));
+  const known = isUnwritten && { known: "not-written" };
   const outcome = state === "refused" ? "refused" : "failed";
   return auditEffect("write.failed", request, { outcome, details: { ...details, ...known } });
 }
@@ -229,13 +240,15 @@ export function onRecovered(
       execution === null ? `${request.id} is not running.` : `${execution.runner} is still running ${request.id}.`,
       requestDetailsHint(request),
     );
+  const hasWaited = execution.hold?.until === execution.leaseUntil;
+  const taken = { ...execution, runner: event.runner, fence: execution.fence + 1, leaseUntil: now + event.leaseMs };
   const next: Request = {
     ...request,
-    execution: { ...execution, runner: event.runner, fence: execution.fence + 1, leaseUntil: now + event.leaseMs },
+    execution: hasWaited ? { ...taken, resumedAt: now } : taken,
     // Once everything is written, no outcome is in doubt, and the next holder only continues to wait.
-    says: request.state === "executing" ? "interrupted; checking what was done" : request.says,
+    says: request.state === "executing" && !hasWaited ? "interrupted; checking what was done" : request.says,
   };
-  const evidence = `the lease of ${execution.runner} expired`;
+  const evidence = hasWaited ? "it had waited for a fault to pass" : `the lease of ${execution.runner} expired`;
   const details = { state: next.state, evidence, runner: event.runner, fence: execution.fence + 1 };
   const effects: Effect[] = [
     auditEffect("execution.recovered", next, { details }),
@@ -250,7 +263,7 @@ function formatGoals(request: Request): string {
 }
 
 /** If `now` is given, the lease must also be unexpired. */
-function checkLease(request: Request, { runner, fence }: Holder, now: number | null): HeldExecution | Refusal {
+export function checkLease(request: Request, { runner, fence }: Holder, now: number | null): HeldExecution | Refusal {
   const { execution } = request;
   if (execution === null || execution.runner !== runner || execution.fence !== fence)
     return refuse(

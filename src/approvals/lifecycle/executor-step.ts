@@ -17,6 +17,7 @@ import {
   onWaits,
   onWrittenAll,
 } from "./execution.ts";
+import { onHeld } from "./hold.ts";
 import { onReplanned, onTick, supersede } from "./progress.ts";
 import { runStep } from "./run-step.ts";
 
@@ -44,6 +45,8 @@ export function applyExecutorEvent(
       return onAlreadyDone(request, event, context);
     case "heartbeat":
       return onHeartbeat(request, event, context);
+    case "held":
+      return onHeld(request, event);
     case "step-recorded":
       return onStepRecorded(request, event, context);
     case "previewed":

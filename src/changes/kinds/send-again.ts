@@ -1,6 +1,7 @@
 // Says which calls to a cluster may be sent again while the first one may still arrive.
 
 import type { V1Job } from "@kubernetes/client-node";
+import { isDeclarative } from "../../core/kube/declarative.ts";
 import { listAt, numberAt, type WithStates } from "../../core/kube/fields.ts";
 import { isEviction } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -10,7 +11,13 @@ import type { Request } from "../../core/records/request.ts";
 export function maySendObjectAgain(change: PreviewedChange, request: Request, now: number): boolean {
   // Evicting the same pod twice is harmless.
   if (isEviction(change.call)) return true;
-  return change.operation === "create" && mayRunCreateAgain(change, request, now);
+  return change.operation === "create" && (isHarmlessTwice(change) || mayRunCreateAgain(change, request, now));
+}
+
+/** Both calls have the same name and body, so they make one object. An unreadable one may be there already. */
+function isHarmlessTwice({ object, call, isUnreadable }: PreviewedChange): boolean {
+  const hasOwner = listAt(call.body, "metadata", "ownerReferences").length > 0;
+  return isDeclarative(object) && isUnreadable !== true && !hasOwner;
 }
 
 /**

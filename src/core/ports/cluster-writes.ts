@@ -30,7 +30,7 @@ export type WriteOutcome =
   | { readonly kind: "not-sent"; readonly why: Refusal | "late" }
   | { readonly kind: "unknown"; readonly says: string };
 
-/** How long a write is repeated for `byOwnWebhook`. Far longer than a pod needs to get traffic after its start. */
+/** How long a call of Helm is repeated for `byOwnWebhook`. Far longer than a pod needs to get traffic after its start. */
 export const ownWebhookWithinMs = 60_000;
 
 /** Nothing was done: the server is overloaded, the credential is being renewed, or one of the members says why. */

@@ -13,6 +13,13 @@ const maxNamed = 4;
 export const hasLanded = ({ state }: Pick<StepRecord, "state">): boolean =>
   state === "written" || state === "found-done" || state === "changed";
 
+/** Its call may have been sent, and no result is recorded. */
+export const isInDoubt = ({ state }: Pick<StepRecord, "state">): boolean => state === "intended" || state === "unknown";
+
+/** Whether a running request has met a fault that may pass, and has written nothing since. */
+export const isHeld = ({ state, execution }: Request): boolean =>
+  state === "executing" && execution?.hold !== undefined;
+
 /** Whether earlier changes must succeed before the change at `index` is sent. The plan's length stands for its end. */
 export function waitsBefore({ changes }: Pick<Plan, "changes">, index: number): boolean {
   const [previous, next] = [changes[index - 1], changes[index]];

@@ -60,7 +60,7 @@ async function recordStep(tx: Tx, { plan }: Request, step: StepRecord): Promise<
 
   const member = { ...planned, uid: step.createdId ?? planned.uid };
   // The digest of a Secret that can't be read is the only sign that a lost call has landed.
-  const isDigestTrue = member.kind === "Secret" && step.state !== "refused";
+  const isDigestTrue = member.kind === "Secret" && step.state !== "refused" && step.state !== "not-started";
   await tx.appliedReleases.putMembers(plan.applied.clusterUid, [isDigestTrue ? member : withoutDigest(member)]);
 }
 

@@ -13,10 +13,12 @@ import { applyEffectChange } from "./apply-effect.ts";
 import { applyObjectChange } from "./apply-object.ts";
 import { awaitChangeBefore } from "./await-change.ts";
 import type { MaySend } from "./context.ts";
+import { heldBy } from "./hold.ts";
 import { previewWaiting } from "./preview-waiting.ts";
 import { formatStopped, formatWrittenCount } from "./record-result.ts";
 import { setSetting } from "./set-setting.ts";
 import type { MustLeave } from "./shutdown.ts";
+import { isOutage } from "./transient.ts";
 
 interface ApplyInput {
   readonly holder: Holder;
@@ -62,8 +64,9 @@ async function takeStep(
   const change = request.plan.changes[index];
   if (change === undefined) throw new Error(`${request.id} has no change ${index + 1}`);
 
-  const step: PlanStep = { index, change, holder, known, maySend, mustLeave };
-  const stop = await findReasonToStop(execution, request, { ...input, ...step });
+  const sent = known?.state === "not-started" ? undefined : known;
+  const step: PlanStep = { index, change, holder, known: sent, maySend, mustLeave };
+  const stop = await findReasonToStop(execution, request, { ...input, change });
   return stop ?? (await offerChange(execution, request, step)) ?? applyChange(execution, request, step);
 }
 
@@ -80,9 +83,9 @@ async function findReasonToStop(
   if (known?.state === "changed" || known?.state === "refused")
     return { kind: "stopped", outcome: "failed", message: known.says };
   if (mustLeave()) return { kind: "left" };
-  if (known !== undefined) return null;
+  if (known !== undefined && known.state !== "not-started") return null;
 
-  const awaited = await awaitChangeBefore(execution, request, { index, holder, mustLeave });
+  const awaited = known ? null : await awaitChangeBefore(execution, request, { index, holder, mustLeave });
   if (awaited?.kind === "stopped") return { ...awaited, message: `${formatWrittenCount(request)} ${awaited.message}` };
   if (awaited !== null) return awaited;
 
@@ -93,8 +96,9 @@ async function findReasonToStop(
   if (isChecked || isStarted) return null;
 
   const refusal = await maySend(request);
-  if (refusal !== null) return { kind: "stopped", outcome: "failed", message: formatStopped(request, refusal) };
-  return null;
+  if (refusal === null) return null;
+  if (isOutage(refusal) && change.kind === "object") return heldBy(refusal);
+  return { kind: "stopped", outcome: "failed", message: formatStopped(request, refusal) };
 }
 
 async function applyChange(execution: ExecutionContext, request: Request, task: PlanStep): Promise<StepOutcome> {

@@ -14,7 +14,7 @@ import type { ChangeStep, EarlyOutcome, ExecutionContext, ExecutionDeps } from "
 import { leaseMs, type MaySend, writeDeadlineMs } from "./context.ts";
 import { openEffect } from "./effects.ts";
 import { checkNotStopped } from "./may-write.ts";
-import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { leaveUnsent, lostOrHalted, recordChangeStep } from "./step.ts";
 import { transition } from "./transition.ts";
 
 type StepDone = { readonly kind: "stepped"; readonly request: Request } | EarlyOutcome;
@@ -49,7 +49,7 @@ async function sendUntilKnown(
     const checked = await inspectBeforeSend(execution, reached, { ...step, isUnknown });
     if (checked.kind !== "to-send") return checked;
     reached = checked.request;
-    const sent = await send(execution, reached, step);
+    const sent = await send(execution, reached, { ...step, isUnknown });
     if (sent.kind !== "sent") return sent;
     reached = sent.request;
     if (sent.outcome.kind === "done") return recordWritten(execution, reached, step, sent.outcome);
@@ -140,7 +140,7 @@ type SendResult = { readonly kind: "sent"; readonly request: Request; readonly o
 async function send(
   execution: ExecutionDeps,
   request: Request,
-  task: EffectStep & { readonly effect: Effect },
+  task: EffectStep & { readonly effect: Effect; readonly isUnknown: boolean },
 ): Promise<SendResult> {
   const { change, effect, holder } = task;
   const { deps } = execution;
@@ -156,7 +156,7 @@ async function send(
   const isLate = (): boolean => deps.clock.now() + writeDeadlineMs > (held.execution?.leaseUntil ?? 0);
   const blocker = await check();
   if (blocker !== null) return handleRefusal(execution, held, task, `Not sent: ${blocker.message}`);
-  if (isLate()) return { kind: "lost", message: "the lease ran out before the call was sent" };
+  if (isLate()) return leaveUnsent(execution, held, { ...task, mayArrive: task.isUnknown });
   const checkAgain = async () =>
     (await check()) ??
     (isLate() ? refuse("expired", "The checks before it took too long.", "Request it again.") : null);

@@ -1,42 +1,34 @@
-// Applies one change of an object. It tries again after throttling, a conflict, or a call that surely did not land.
+// Applies one change of an object. It tries again after a conflict or a call that did not land, and holds the request at a fault.
 
 import { displayedObject } from "../../changes/hidden-change.ts";
-import { textAt } from "../../core/kube/fields.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
 import type { TurnedAway } from "../../core/ports/cluster-writes.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { objectChanges } from "../../core/records/plan.ts";
-import type { Request, StepRecord } from "../../core/records/request.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { normalizeObject } from "../../kubernetes/normalise.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ExecutionContext, PlanStep, StepOutcome } from "../handling.ts";
-import { previewAll } from "../plan/preview.ts";
-import { planAgain } from "./context.ts";
+import { type Held, heldBy, heldByThrottling } from "./hold.ts";
 import { handleRefusal, recordResult } from "./record-result.ts";
-import { throttleRetriesFor } from "./retry-throttled.ts";
+import { replanChange } from "./replan-change.ts";
+import { isRetriedAtOnce, throttleRetriesFor } from "./retry-throttled.ts";
 import { type SendResult, send } from "./send-change.ts";
-import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { lostOrHalted, recordChangeStep, recordUnsent } from "./step.ts";
+import { isOutage } from "./transient.ts";
 import { resolveUnknownOutcome } from "./unknown-outcome.ts";
-import { hasSameMeaning } from "./write-change.ts";
 
 /** How often a write is tried when it conflicts. */
 const maxAttempts = 5;
 
-/** What all attempts share. */
-interface Writer {
-  readonly execution: ExecutionContext;
-  readonly task: PlanStep<PreviewedChange>;
-  readonly retries: ReturnType<typeof throttleRetriesFor>;
-}
-
 interface Attempt {
+  readonly execution: ExecutionContext;
+  readonly request: Request;
+  readonly retries: ReturnType<typeof throttleRetriesFor>;
   /** From 1. */
   readonly number: number;
-  readonly request: Request;
-  /** The approved change, or the same one as it was planned again after a conflict. */
-  readonly change: PreviewedChange;
-  /** The record of an earlier call that may have landed. */
-  readonly known: StepRecord | undefined;
+  /** Its change is the approved one, or the same one as it was planned again after a conflict. */
+  readonly task: PlanStep<PreviewedChange>;
+  /** Set if the last two calls got no answer. The next one waits, even if it could be sent now. */
+  readonly fault?: Held;
 }
 
 type AttemptOutcome = StepOutcome | { readonly kind: "again"; readonly next: Attempt };
@@ -46,128 +38,105 @@ export async function applyObjectChange(
   request: Request,
   task: PlanStep<PreviewedChange>,
 ): Promise<StepOutcome> {
-  const writer: Writer = { execution, task, retries: throttleRetriesFor(task.change) };
-  let attempt: Attempt = { number: 1, request, change: task.change, known: task.known };
+  let attempt: Attempt = { execution, request, task, retries: throttleRetriesFor(task.change), number: 1 };
 
-  while (attempt.number <= maxAttempts) {
+  while (attempt.number <= maxAttempts || attempt.task.known !== undefined) {
     if (attempt.number > 1 && task.mustLeave()) return { kind: "left" };
-    const outcome = await attemptWrite(writer, attempt);
+    const outcome = await (attempt.task.known === undefined ? sendOnce(attempt) : lookUpAndSend(attempt));
     if (outcome.kind !== "again") return outcome;
     attempt = outcome.next;
   }
-
-  const message = `${fullName(displayedObject(attempt.change))} kept changing at the same time. Nothing was written after ${maxAttempts} attempts.`;
-  return handleRefusal(execution, attempt.request, task, message);
+  return giveUp(attempt);
 }
 
-async function attemptWrite(writer: Writer, attempt: Attempt): Promise<AttemptOutcome> {
-  const { execution, task } = writer;
-  const { request, change, known } = attempt;
-
-  if (known !== undefined) {
-    const resolved = await resolveUnknownOutcome(execution, request, { ...task, change });
-    if (resolved.kind !== "not-done") return resolved;
-    const refusal = await task.maySend(request);
-    if (refusal !== null) return handleRefusal(execution, request, task, `Not sent again: ${refusal.message}`);
-  }
-
-  const sent = await send(execution, request, { ...task, change });
-  if (sent.kind === "stopped" || sent.kind === "lost") return sent;
-  return handleResult(writer, { ...attempt, request: sent.request }, sent.result);
+function giveUp({ execution, request, task }: Attempt): Promise<StepOutcome> {
+  const message = `${fullName(displayedObject(task.change))} kept changing at the same time. Nothing was written after ${maxAttempts} attempts.`;
+  return handleRefusal(execution, request, task, message);
 }
 
-function handleResult(writer: Writer, attempt: Attempt, result: SendResult): Promise<AttemptOutcome> {
+async function lookUpAndSend(earlier: Attempt): Promise<AttemptOutcome> {
+  const { execution, request } = earlier;
+  const resolved = await resolveUnknownOutcome(execution, request, earlier.task);
+  if (resolved.kind !== "not-done") return resolved;
+
+  const attempt = { ...earlier, task: { ...earlier.task, mayArrive: resolved.mayArrive === true } };
+  if (attempt.fault !== undefined) return holdUnsent(attempt, attempt.fault);
+  if (attempt.number > maxAttempts) return giveUp(attempt);
+
+  const refusal = await attempt.task.maySend(request);
+  return refusal === null ? sendOnce(attempt) : holdOrStop(attempt, refusal, `Not sent again: ${refusal.message}`);
+}
+
+async function sendOnce(attempt: Attempt): Promise<AttemptOutcome> {
+  const sent = await send(attempt.execution, attempt.request, attempt.task);
+  return sent.kind === "sent" ? handleResult({ ...attempt, request: sent.request }, sent.result) : sent;
+}
+
+function handleResult(attempt: Attempt, result: SendResult): Promise<AttemptOutcome> {
   switch (result.kind) {
     case "turned-away":
-      return afterThrottling(writer, attempt, result);
+      return isRetriedAtOnce(result) ? retryTurnedAway(attempt, result) : holdUnsent(attempt, heldByThrottling(result));
     case "unknown":
-      return afterLostAnswer(writer, attempt, result.says);
+      return afterLostAnswer(attempt, result.says);
     case "stale":
-      return afterConflict(writer, attempt);
+      return afterConflict(attempt);
     case "refused":
+      return holdOrStop(attempt, result.refusal, `${result.refusal.message} ${result.refusal.hint}`);
     case "gone":
     case "written":
     case "changed":
-      return recordResult(writer.execution, attempt.request, { ...writer.task, change: attempt.change }, result);
+      return recordResult(attempt.execution, attempt.request, attempt.task, result);
   }
 }
 
-/** Throttling has limits of its own, so it uses up no attempt. */
-async function afterThrottling(
-  { execution, task, retries }: Writer,
-  attempt: Attempt,
-  response: TurnedAway,
-): Promise<AttemptOutcome> {
-  const waited = await retries.wait(execution, attempt.request, task, response);
+/** For a refusal after which nothing was written. */
+function holdOrStop(attempt: Attempt, refusal: Refusal, message: string): Promise<StepOutcome> {
+  if (isOutage(refusal)) return holdUnsent(attempt, heldBy(refusal));
+  return handleRefusal(attempt.execution, attempt.request, attempt.task, message);
+}
+
+async function holdUnsent({ execution, request, task }: Attempt, held: Held): Promise<StepOutcome> {
+  const recorded = await recordUnsent(execution, request, task, held.message);
+  return isRefusal(recorded) ? lostOrHalted(recorded) : held;
+}
+
+/** These retries have limits of their own, so they use up no attempt. */
+async function retryTurnedAway(attempt: Attempt, response: TurnedAway): Promise<AttemptOutcome> {
+  const { execution, request, task, retries } = attempt;
+  const waited = await retries.wait(execution, request, task, response);
   switch (waited.kind) {
     case "left":
     case "lost":
       return waited;
+    case "held":
+      return holdUnsent(attempt, waited);
     case "none":
-      return handleRefusal(execution, attempt.request, task, waited.message);
-    case "again":
-      return { kind: "again", next: attempt };
+      return handleRefusal(execution, request, task, waited.message);
+    case "again": {
+      const known = task.mayArrive === true ? task.known : undefined;
+      return { kind: "again", next: { ...attempt, task: { ...task, known } } };
+    }
   }
 }
 
 /** The next attempt first finds out whether the call has landed. */
-async function afterLostAnswer({ execution, task }: Writer, attempt: Attempt, says: string): Promise<AttemptOutcome> {
-  const marked = await recordChangeStep(execution, attempt.request, task, { state: "unknown", says });
+async function afterLostAnswer(attempt: Attempt, says: string): Promise<AttemptOutcome> {
+  const { execution, request, task } = attempt;
+  const marked = await recordChangeStep(execution, request, task, { state: "unknown", says });
   if (isRefusal(marked)) return lostOrHalted(marked);
 
   const known = marked.execution?.steps.find((step) => step.index === task.index);
-  return { kind: "again", next: { ...attempt, number: attempt.number + 1, known } };
+  const next: Attempt = { ...attempt, number: attempt.number + 1, task: { ...task, known } };
+  return { kind: "again", next: task.known === undefined ? next : { ...next, fault: { kind: "held", message: says } } };
 }
 
-async function afterConflict({ execution, task }: Writer, attempt: Attempt): Promise<AttemptOutcome> {
-  const { request, change, known } = attempt;
+async function afterConflict(attempt: Attempt): Promise<AttemptOutcome> {
+  const { execution, request, task } = attempt;
   const number = attempt.number + 1;
   // The name may be taken by the first call, which arrived late after all.
-  if (known !== undefined && change.operation === "create") return { kind: "again", next: { ...attempt, number } };
+  if (task.mayArrive === true) return { kind: "again", next: { ...attempt, number } };
 
-  const replanned = isEviction(change.call) ? change : await replanChange(execution, request, change);
-  if (isRefusal(replanned)) return handleRefusal(execution, request, task, replanned.message);
-  return { kind: "again", next: { number, request, change: replanned, known: undefined } };
-}
-
-/** Replans after a conflict, and goes on only if the change means exactly what was approved. */
-async function replanChange(
-  execution: ExecutionContext,
-  request: Request,
-  approved: PreviewedChange,
-): Promise<PreviewedChange | Refusal> {
-  const replan = request.plan.applied === undefined ? findInNewPlan : previewAgain;
-  const replanned = await replan(execution, request, approved);
-  if (isRefusal(replanned) || (replanned !== undefined && hasSameMeaning(replanned, approved))) return replanned;
-  const name = fullName(approved.object);
-  const message = `${name} changed after the approval, so the approved change no longer fits. Nothing was written to it.`;
-  return refuse("plan-drifted", message, execution.deps.messages.formatRequestAgainHint(execution.deps.verbs, request));
-}
-
-async function findInNewPlan(
-  execution: ExecutionContext,
-  request: Request,
-  approved: PreviewedChange,
-): Promise<PreviewedChange | Refusal | undefined> {
-  const plan = await planAgain(execution, request);
-  if (isRefusal(plan)) return plan;
-  if (plan.timesGrown !== request.plan.timesGrown) return undefined;
-  return objectChanges(plan.changes).find(({ object }) => fullName(object) === fullName(approved.object));
-}
-
-/** The manifest can't be planned again once a part of it is written, so only this call gets another dry run. */
-async function previewAgain(
-  { deps, clusters }: ExecutionContext,
-  _request: Request,
-  approved: PreviewedChange,
-): Promise<PreviewedChange | Refusal | undefined> {
-  const live = await clusters.get(approved.object.cluster)?.readToWrite(approved.object);
-  if (isRefusal(live)) return live;
-  if (!live || approved.operation === "create" || textAt(live, "metadata", "uid") !== approved.object.uid)
-    return undefined;
-
-  const { after: _after, shown: _shown, role: _role, ...change } = approved;
-  const context = { config: deps.config, clusters, isApproved: true, approved: [approved] };
-  const previewed = await previewAll(context, [{ ...change, before: normalizeObject(live) }]);
-  return isRefusal(previewed) ? previewed : objectChanges(previewed)[0];
+  const change = isEviction(task.change.call) ? task.change : await replanChange(execution, request, task.change);
+  if (isRefusal(change)) return holdOrStop(attempt, change, change.message);
+  return { kind: "again", next: { ...attempt, number, task: { ...task, change, known: undefined } } };
 }

@@ -27,8 +27,8 @@ export async function awaitChangeBefore(
   const change = request.plan.changes[index - 1];
   if (change?.kind !== "object" || change.awaits === undefined) return null;
   const { deps } = execution;
-  // The deadline counts from the execution's start, so that a restart does not reset it.
-  const until = (request.execution?.startedAt ?? 0) + index * timeoutMs;
+  // The deadline counts from a stored time, so that a restart does not reset it.
+  const until = (request.execution?.resumedAt ?? request.execution?.startedAt ?? 0) + index * timeoutMs;
   for (let renewAt = 0; !mustLeave(); await deps.clock.wait(pollMs)) {
     if (deps.clock.now() >= renewAt) {
       const message = `waiting for ${fullName(change.object)}`;

@@ -4,17 +4,19 @@ import type { Tx } from "../../core/ports/store.ts";
 import { memberKey } from "../../core/records/applied-release.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ApplyOutcome, ExecutionContext } from "../handling.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { freshContextAsRequester, watchLeaseMs } from "./context.ts";
+import { heldBy } from "./hold.ts";
 import { checkMayResume } from "./still-allowed.ts";
+import { isOutage } from "./transient.ts";
 import { transition } from "./transition.ts";
 import { followGoals, shutdownReason, type VerifyContext } from "./verify.ts";
 
 type Awaited =
   | { readonly kind: "ready"; readonly execution: ExecutionContext; readonly request: Request }
-  | Extract<ApplyOutcome, { readonly kind: "stopped" | "left" | "lost" }>;
+  | Extract<ApplyOutcome, { readonly kind: "stopped" | "held" | "left" | "lost" }>;
 
 const lockRetryMs = 1_000;
 
@@ -90,8 +92,11 @@ async function checkMayGoOn(execution: ExecutionContext, request: Request): Prom
   if (newest !== request.id) return stopped("A later request has changed the same release, so this one stopped.");
 
   const acting = await freshContextAsRequester(execution, request);
-  if (isRefusal(acting)) return stopped(`Stopped: ${acting.message}`);
+  if (isRefusal(acting)) return holdOrStop(acting);
 
   const refusal = await checkMayResume(acting, request);
-  return refusal === null ? { kind: "ready", execution: acting, request } : stopped(`Stopped: ${refusal.message}`);
+  return refusal === null ? { kind: "ready", execution: acting, request } : holdOrStop(refusal);
 }
+
+const holdOrStop = (refusal: Refusal): Awaited =>
+  isOutage(refusal) ? heldBy(refusal) : stopped(`Stopped: ${refusal.message}`);

@@ -6,6 +6,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { ApplyOutcome, ExecutionContext } from "../handling.ts";
 import { applyChanges } from "./apply-changes.ts";
 import { awaitResults } from "./await-results.ts";
+import { holdRequest } from "./hold.ts";
 import { checkNotStopped } from "./may-write.ts";
 import { transition } from "./transition.ts";
 import { eventsAfterLastWrite, handOver, startVerification, startWatching } from "./verify.ts";
@@ -23,6 +24,7 @@ export async function finishExecution(
     return;
   }
   if (carried.kind === "left") return handOver(deps, request, holder);
+  if (carried.kind === "held") return holdRequest(deps, request.id, { holder, held: carried });
   if (carried.kind === "waits") return continueLater(execution, carried.request, { holder, index: carried.index });
   if (carried.kind === "stopped") {
     await transition(deps, request.id, {

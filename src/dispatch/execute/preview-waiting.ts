@@ -17,8 +17,10 @@ import type { ExecutionContext, StepOutcome } from "../handling.ts";
 import { previewAll } from "../plan/preview.ts";
 import { withoutSecrets } from "../plan/without-secrets.ts";
 import { watchLeaseMs } from "./context.ts";
+import { heldBy } from "./hold.ts";
 import type { MustLeave } from "./shutdown.ts";
 import { checkStillAllowed } from "./still-allowed.ts";
+import { isOutage } from "./transient.ts";
 import { transition } from "./transition.ts";
 
 interface Task {
@@ -53,10 +55,12 @@ export async function previewWaiting(execution: ExecutionContext, request: Reque
   }
 
   const plan = withoutSecrets(withPreviewed(request.plan, ready, previewed), execution.clusters);
-  const surprise =
-    findSurprise(ready, previewed, execution) ??
-    (await checkStillAllowed(execution.deps, { ...request, plan }))?.message;
+  const surprise = findSurprise(ready, previewed, execution);
   if (surprise !== undefined) return stopped(`${surprise} The rest needs a new approval.`);
+
+  const refusal = await checkStillAllowed(execution.deps, { ...request, plan });
+  if (refusal !== null)
+    return isOutage(refusal) ? heldBy(refusal) : stopped(`${refusal.message} The rest needs a new approval.`);
 
   const planned = { changes: plan.changes, ...(plan.services && { services: plan.services }) };
   const stored = await transition(execution.deps, request.id, { kind: "previewed", ...task.holder, planned });
@@ -78,6 +82,7 @@ async function previewBatch(
 
     const previewed = await previewAll({ config: deps.config, clusters, isApproved: true }, changes);
     if (!isRefusal(previewed)) return objectChanges(previewed);
+    if (isOutage(previewed)) return heldBy(previewed);
     if (!mayBeEarly(previewed, waiting) || deps.clock.now() >= until)
       return stopped(`The dry run of the rest failed. ${previewed.message} ${previewed.hint}`);
   }
@@ -85,7 +90,7 @@ async function previewBatch(
 }
 
 function mayBeEarly(refusal: Refusal, changes: readonly PreviewedChange[]): boolean {
-  if (refusal.code === "no-such-target" || refusal.code === "cluster-unreachable") return true;
+  if (refusal.code === "no-such-target") return true;
   const isAdmission = refusal.code === "cluster-forbids" && !hasDetail(refusal, "missing-right");
   return isAdmission && changes.some(({ object }) => isOfKind(object, "pods"));
 }

@@ -6,9 +6,10 @@ import { isPartlyWritten } from "../../core/records/applied-progress.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { type Request, writtenAsApproved } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { ChangeStep, ExecutionContext, StepOutcome } from "../handling.ts";
+import type { ChangeStep, EarlyOutcome, ExecutionContext, StepOutcome } from "../handling.ts";
 import { finishChange, needsFinishing } from "./finish-change.ts";
-import { createdUid, lostOrHalted, recordChangeStep } from "./step.ts";
+import { unknownOutcome } from "./in-doubt.ts";
+import { createdUid, lostOrHalted, recordChangeStep, recordUnsent } from "./step.ts";
 import { eventsAfterLastWrite } from "./verify.ts";
 import { formatChangedPaths, type WriteResult } from "./write-change.ts";
 
@@ -19,11 +20,9 @@ export function recordResult(
   execution: ExecutionContext,
   request: Request,
   task: Task,
-  result: Result<"refused" | "gone" | "written" | "changed">,
+  result: Result<"gone" | "written" | "changed">,
 ): Promise<StepOutcome> {
   switch (result.kind) {
-    case "refused":
-      return handleRefusal(execution, request, task, `${result.refusal.message} ${result.refusal.hint}`);
     case "gone":
       return recordGone(execution, request, task);
     case "written":
@@ -74,7 +73,9 @@ export async function handleRefusal(
   request: Request,
   task: Task,
   message: string,
-): Promise<StepOutcome> {
+): Promise<EarlyOutcome> {
+  if (task.mayArrive === true) return stopInDoubt(execution, request, task, message);
+
   const step = await recordChangeStep(execution, request, task, { state: "refused", says: message });
   if (isRefusal(step)) return lostOrHalted(step);
   const others = request.plan.changes.length > 1 ? ` ${formatWrittenCount(step)}` : "";
@@ -83,6 +84,18 @@ export async function handleRefusal(
     outcome: "failed",
     message: `Stopped at ${fullName(displayedObject(task.change))}: ${message}${others}`,
   };
+}
+
+/** That the second call was stopped says nothing about the first. */
+export async function stopInDoubt(
+  execution: ExecutionContext,
+  request: Request,
+  task: Task,
+  why: string,
+): Promise<EarlyOutcome> {
+  const step = await recordUnsent(execution, request, task, why);
+  if (isRefusal(step)) return lostOrHalted(step);
+  return unknownOutcome(task.change, request, `its first call may still arrive late, and no second one landed. ${why}`);
 }
 
 export const formatStopped = (request: Request, refusal: Refusal): string =>

@@ -8,8 +8,8 @@ import { clusterConfig } from "../cluster-config.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { checkNotStopped } from "./may-write.ts";
-import { formatStopped } from "./record-result.ts";
-import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { formatStopped, stopInDoubt } from "./record-result.ts";
+import { leaveUnsent, lostOrHalted, recordChangeStep } from "./step.ts";
 import { transition } from "./transition.ts";
 import { type WriteResult, writeChange } from "./write-change.ts";
 
@@ -52,7 +52,7 @@ export async function send(
     unstablePaths,
     mayBeGone: change.operation === "delete" && (request.invocation.args.others ?? request.plan.applied) !== undefined,
     checkBeforeSend: async () => {
-      // A slow read must not end the request: nobody can tell afterwards that a creation was never sent.
+      // A slow read need not cost the lease.
       const renewed = fitsInLease() ? null : await transition(deps, request.id, heartbeat);
       if (renewed !== null && !isRefusal(renewed)) leaseUntil = renewed.execution?.leaseUntil ?? 0;
 
@@ -61,7 +61,7 @@ export async function send(
     },
   });
 
-  if (result.kind === "late") return { kind: "lost", message: "the lease ran out before the call was sent" };
+  if (result.kind === "late") return leaveUnsent(execution, held, task);
   if (result.kind === "forbidden") return stopBeforeSend(execution, held, task, result.refusal);
   return { kind: "sent", request: held, result };
 }
@@ -73,6 +73,8 @@ async function stopBeforeSend(
   task: ChangeStep<PreviewedChange>,
   refusal: Refusal,
 ): Promise<EarlyOutcome> {
+  if (task.mayArrive === true) return stopInDoubt(execution, request, task, refusal.message);
+
   const isKnown = request.execution?.steps.some(({ index }) => index === task.index) === true;
   const unsent = isKnown
     ? await recordChangeStep(execution, request, task, { state: "refused", says: `Not sent: ${refusal.message}` })

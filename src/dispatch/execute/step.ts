@@ -4,7 +4,7 @@ import { changeView } from "../../changes/view.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { PlannedChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
-import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
 import { transition } from "./transition.ts";
 
@@ -25,6 +25,28 @@ export async function recordChangeStep(
   };
   const { holder, followedBy = [] } = task;
   return transition(execution.deps, request.id, { kind: "step-recorded", ...holder, step: record }, { followedBy });
+}
+
+/** Records that the last intent led to no call, so that nobody needs to look the change up. */
+export async function recordUnsent(
+  execution: ExecutionDeps,
+  request: Request,
+  task: ChangeStep<PlannedChange>,
+  why: string,
+): Promise<Request | Refusal> {
+  const state = task.mayArrive === true ? "unknown" : "not-started";
+  const recorded = await recordChangeStep(execution, request, task, { state, says: why });
+  return isRefusal(recorded) && recorded.code === "already-so" ? request : recorded;
+}
+
+/** The request goes on under a new lease. If another runner has taken over already, that one looks the change up. */
+export async function leaveUnsent(
+  execution: ExecutionDeps,
+  request: Request,
+  task: ChangeStep<PlannedChange>,
+): Promise<EarlyOutcome> {
+  await recordUnsent(execution, request, task, "The bot was too slow to send it in time.");
+  return { kind: "lost", message: "the lease ran out before the call was sent" };
 }
 
 /** A release knows its members by their uids. */

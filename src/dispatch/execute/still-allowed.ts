@@ -46,13 +46,8 @@ export async function checkStillAllowed(deps: Deps, request: Request): Promise<R
   const options = { throughFreezes: goesThroughFreezes(deps, request) };
   const blocker = (await checkMayWrite(deps, request, options)) ?? (await checkStart(deps, request));
   if (blocker !== null) return blocker;
-  if (request.state === "executing" && deps.clock.now() >= resumeBy(request)) {
-    return refuse(
-      "expired",
-      "The approval expired while the bot was down.",
-      formatRequestAgainHint(deps.verbs, request),
-    );
-  }
+  if (request.state === "executing" && deps.clock.now() >= resumeBy(request))
+    return refuse("expired", formatExpired(request), formatRequestAgainHint(deps.verbs, request));
   const decision = await decideAgain(deps, request, request.plan, options);
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return refuseDenied(decision, { verb: request.invocation.verb });
@@ -66,8 +61,13 @@ export async function checkStillAllowed(deps: Deps, request: Request): Promise<R
   return refuse("not-eligible", "The approvals no longer count.", formatRequestAgainHint(deps.verbs, request));
 }
 
+function formatExpired({ execution }: Request): string {
+  if (execution?.hold === undefined) return "The approval expired while the bot was down.";
+  return `The approval expired while the bot waited for a fault to pass. ${execution.hold.why}`;
+}
+
 /** The time in which it waited for a Job or a rollout, as its plan says, does not count against its approvals. */
-function resumeBy({ startBy, plan, execution }: Request): number {
+export function resumeBy({ startBy, plan, execution }: Request): number {
   const waits = (execution?.steps ?? []).filter(({ index }) => waitsBefore(plan, index + 1)).length;
   return (startBy ?? Infinity) + waits * plan.verifyWithinMs;
 }

@@ -3,81 +3,67 @@
 
 import { kindOfChange } from "../../changes/kinds/index.ts";
 import { textAt } from "../../core/kube/fields.ts";
-import type { KubeObject } from "../../core/kube/kube.ts";
-import { fullName, isEviction, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
+import { isEviction, type KubeObject, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
 import type { WriteOutcome } from "../../core/ports/cluster-writes.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { foundStamps } from "../../kubernetes/write-stamps.ts";
 import { clusterConfig } from "../cluster-config.ts";
-import type { ApplyOutcome, ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
+import type { ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { finishChange } from "./finish-change.ts";
-import { throttleRetriesFor, type WaitContext } from "./retry-throttled.ts";
+import { type Held, heldBy, heldByThrottling } from "./hold.ts";
+import { unknownOutcome } from "./in-doubt.ts";
 import { createdUid, lostOrHalted, recordChangeStep } from "./step.ts";
+import { isOutage } from "./transient.ts";
 import { transition } from "./transition.ts";
-import {
-  formatChangedPaths,
-  mayBeOverwritten,
-  patchesStatus,
-  pathsChangedSince,
-  readFresh,
-  showsDone,
-} from "./write-change.ts";
+import { formatChangedPaths, mayBeOverwritten, pathsChangedSince, readFresh, showsDone } from "./write-change.ts";
 
-export type ResolvedOutcome =
+type ResolvedOutcome =
   | { readonly kind: "stepped"; readonly request: Request }
-  /** It did not land and cannot any more: it may be sent again. */
-  | { readonly kind: "not-done" }
-  /** The process is stopping, and the next one finds it out. */
-  | { readonly kind: "left" }
+  /** It did not land, and may be sent again. Unless it `mayArrive`, it can't land any more, or does no harm if it does. */
+  | { readonly kind: "not-done"; readonly mayArrive?: boolean }
+  | Held
   | EarlyOutcome;
+
+type LookUp = ChangeStep<PreviewedChange> & { readonly cluster: Cluster };
 
 /** A call in flight lives no longer than its deadline at the sender, and as long again in the server. */
 const settleMs = 2 * writeDeadlineMs;
 const fenceAttempts = 3;
-/** A connection that lost an answer is often down for some seconds. Only after these tries must a person check. */
+/** A connection that lost an answer is often down for some seconds. These tries need no valid approval. */
 const readAttempts = 5;
 const readAgainMs = 2_000;
 
 export async function resolveUnknownOutcome(
   execution: ExecutionContext,
   request: Request,
-  task: WaitContext,
+  task: ChangeStep<PreviewedChange>,
 ): Promise<ResolvedOutcome> {
   const { change } = task;
   const cluster = execution.clusters.get(change.object.cluster);
   if (cluster === null) return unknownOutcome(change, request, "its cluster is no longer configured");
+
   const marked = await recordChangeStep(execution, request, task, {
     state: "unknown",
     says: "Interrupted. Checking what was done, and making sure that no late call changes anything.",
   });
   if (isRefusal(marked) && marked.code !== "already-so") return lostOrHalted(marked);
 
-  const retries = throttleRetriesFor(change);
-  for (let conflicts = 0; conflicts < fenceAttempts; ) {
-    const tried = await lookAndFence(execution, request, { ...task, cluster, retries });
+  for (let attempt = 1; attempt <= fenceAttempts; attempt += 1) {
+    const tried = await lookAndFence(execution, request, { ...task, cluster });
     if (tried.kind === "unfenced") break;
-    if (tried.kind === "conflict") conflicts += 1;
-    else if (tried.kind !== "again") return tried;
+    if (tried.kind !== "conflict") return tried;
   }
   return waitOut(execution, request, { ...task, cluster });
 }
 
-type FenceOutcome =
-  | ResolvedOutcome
-  | { readonly kind: "unfenced" }
-  | { readonly kind: "conflict" }
-  | { readonly kind: "again" };
+type FenceOutcome = ResolvedOutcome | { readonly kind: "unfenced" } | { readonly kind: "conflict" };
 
-async function lookAndFence(
-  execution: ExecutionContext,
-  request: Request,
-  task: WaitContext & { readonly cluster: Cluster; readonly retries: ReturnType<typeof throttleRetriesFor> },
-): Promise<FenceOutcome> {
-  const { change, cluster, retries } = task;
+async function lookAndFence(execution: ExecutionContext, request: Request, task: LookUp): Promise<FenceOutcome> {
+  const { change, cluster } = task;
   const found = await readWithRetries(execution, request, task);
   if (found.kind !== "found") return found;
 
@@ -89,52 +75,64 @@ async function lookAndFence(
   if (change.operation === "create" || fresh === null || isEviction(change.call)) return { kind: "unfenced" };
 
   // Guarded by the version just read. If this write lands, no call guarded by an earlier version can.
-  const fenced = await fenceObject(cluster, { change, fresh, request });
-  if (fenced.kind === "written") return { kind: "not-done" };
-  if (fenced.kind === "stale") return { kind: "conflict" };
-  if (fenced.kind !== "turned-away" || fenced.byOwnWebhook !== true) return { kind: "unfenced" };
-
-  const waited = await retries.wait(execution, request, task, fenced);
-  return waited.kind === "none" ? { kind: "unfenced" } : waited;
+  return judgeFence(await fenceObject(cluster, { change, fresh, request }));
 }
 
-type ReadResult = { readonly kind: "found"; readonly fresh: KubeObject | null } | EarlyOutcome;
+/** A fence changes nothing that matters, so one that has met a fault is simply written again. */
+function judgeFence(fenced: WriteOutcome): FenceOutcome {
+  switch (fenced.kind) {
+    case "written":
+      return { kind: "not-done" };
+    case "stale":
+      return { kind: "conflict" };
+    case "turned-away":
+      return heldByThrottling(fenced);
+    case "unknown":
+      return { kind: "held", message: fenced.says };
+    case "refused":
+      return isOutage(fenced.refusal) ? heldBy(fenced.refusal) : { kind: "unfenced" };
+    case "not-sent":
+      return { kind: "unfenced" };
+  }
+}
 
-async function readWithRetries(
-  execution: ExecutionContext,
-  request: Request,
-  { change, cluster, holder }: ChangeStep<PreviewedChange> & { readonly cluster: Cluster },
-): Promise<ReadResult> {
+type ReadResult = { readonly kind: "found"; readonly fresh: KubeObject | null } | Held | EarlyOutcome;
+
+async function readWithRetries(execution: ExecutionContext, request: Request, task: LookUp): Promise<ReadResult> {
   const { deps } = execution;
+  const { change, cluster, holder } = task;
   for (let attempt = 1; ; attempt += 1) {
     const fresh = await readFresh(cluster, change);
     if (!isRefusal(fresh)) return { kind: "found", fresh };
-    const canRetry = fresh.code === "cluster-unreachable" && attempt < readAttempts;
-    if (!canRetry) return unknownOutcome(change, request, fresh.message);
+    if (!isOutage(fresh) || attempt >= readAttempts) return afterFailedRead(change, request, fresh);
+
     const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: readAgainMs + leaseMs });
     if (isRefusal(alive)) return lostOrHalted(alive);
     await deps.clock.wait(readAgainMs);
   }
 }
 
+function afterFailedRead(change: PreviewedChange, request: Request, refusal: Refusal): Held | EarlyOutcome {
+  return isOutage(refusal) ? heldBy(refusal) : unknownOutcome(change, request, refusal.message);
+}
+
 /** Waits until a write that can't be fenced must have ended, under a lease that lasts as long. */
-async function waitOut(
-  execution: ExecutionContext,
-  request: Request,
-  task: ChangeStep<PreviewedChange> & { readonly cluster: Cluster },
-): Promise<ResolvedOutcome> {
+async function waitOut(execution: ExecutionContext, request: Request, task: LookUp): Promise<ResolvedOutcome> {
   const { deps } = execution;
   const { change, cluster, holder } = task;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: settleMs + leaseMs });
   if (isRefusal(alive)) return lostOrHalted(alive);
   await deps.clock.wait(settleMs);
+
   const after = await readFresh(cluster, change);
-  if (isRefusal(after)) return unknownOutcome(change, request, after.message);
+  if (isRefusal(after)) return afterFailedRead(change, request, after);
   if (showsDone(change, after, request.id)) return confirmDone(execution, request, { ...task, live: after });
 
-  const isNameTaken = change.operation === "create" && after !== null;
-  if (!isNameTaken && kindOfChange(change).maySendAgain(change, request, deps.clock.now())) return { kind: "not-done" };
-  return unknownOutcome(change, request, "the call may still arrive late");
+  const isCreation = change.operation === "create";
+  const isNameTaken = isCreation && after !== null;
+  if (isNameTaken || !kindOfChange(change).maySendAgain(change, request, deps.clock.now()))
+    return unknownOutcome(change, request, "the call may still arrive late");
+  return { kind: "not-done", mayArrive: isCreation };
 }
 
 /** The call landed. Nobody read its answer, so the object is compared with the approved change here. */
@@ -188,25 +186,4 @@ export async function fenceObject(
       deadlineMs: writeDeadlineMs,
     },
   );
-}
-
-function unknownOutcome(
-  change: PreviewedChange,
-  { id }: Request,
-  why: string,
-): Extract<ApplyOutcome, { kind: "stopped" }> {
-  if (change.isHidden === true) {
-    const message =
-      "Outcome unknown for a pod that the requester may not read. Check first what still runs on the node.";
-    return { kind: "stopped", outcome: "unknown", message };
-  }
-
-  const proof = patchesStatus(change)
-    ? ""
-    : ` If its annotation ${requestAnnotation} is ${id}, the change was applied.`;
-  return {
-    kind: "stopped",
-    outcome: "unknown",
-    message: `Outcome unknown for ${fullName(change.object)}: ${why}. Check first: \`/ops describe ${fullName(change.object)}\`.${proof}`,
-  };
 }

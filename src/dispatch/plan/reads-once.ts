@@ -15,6 +15,8 @@ export class ReadsOnce {
   readonly #seen = new SeenObjects();
   /** An object has changed since it was read, so what was planned from the earlier reads is outdated. */
   wasCleared = false;
+  /** The first call that a cluster did not answer. A verb may have planned around it. */
+  unanswered: Refusal | null = null;
 
   through(ports: Ports): Ports {
     const { clusters } = ports;
@@ -32,7 +34,7 @@ export class ReadsOnce {
   }
 
   read(cluster: Cluster, object: Locator, name: string = object.cluster): ReturnType<Cluster["read"]> {
-    const read = async () => this.#seen.note(await cluster.read(object), object);
+    const read = async () => this.#seen.note(this.#noteFault(await cluster.read(object)), object);
     return isSecret(object.kind) ? read() : once(this.#objects, readKey(name, object), read);
   }
 
@@ -40,13 +42,13 @@ export class ReadsOnce {
     return {
       ...cluster,
       read: (object) => this.read(cluster, object, name),
-      readSub: async (object, sub) => this.#seen.note(await cluster.readSub(object, sub), object, sub),
+      readSub: async (object, sub) => this.#seen.note(this.#noteFault(await cluster.readSub(object, sub)), object, sub),
       list: (query) =>
         isSecret(query.kind)
-          ? cluster.list(query)
+          ? cluster.list(query).then((list) => this.#noteFault(list))
           : once(this.#lists, `${name} ${JSON.stringify(query)}`, () => this.#list(name, cluster, query)),
       preview: async (call) => {
-        const result = await this.#seen.preview(name, cluster, call);
+        const result = this.#noteFault(await this.#seen.preview(name, cluster, call));
         // The refusal may also come from a cache behind this one, such as a runbook's.
         if (isOutdated(result)) this.#clear();
         return result;
@@ -55,7 +57,7 @@ export class ReadsOnce {
   }
 
   async #list(name: string, cluster: Cluster, query: ListQuery): Promise<KubeList | Refusal> {
-    const list = await cluster.list(query);
+    const list = this.#noteFault(await cluster.list(query));
     for (const item of isRefusal(list) ? [] : list.items) {
       const place = {
         namespace: textAt(item, "metadata", "namespace") || null,
@@ -64,6 +66,12 @@ export class ReadsOnce {
       this.#seen.note(item, { cluster: asClusterName(name), kind: query.kind, ...place });
     }
     return list;
+  }
+
+  #noteFault<T>(answer: T): T {
+    if (isRefusal(answer) && answer.isRetryable === true && answer.code === "cluster-unreachable")
+      this.unanswered ??= answer;
+    return answer;
   }
 
   #clear(): void {

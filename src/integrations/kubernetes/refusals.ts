@@ -157,6 +157,7 @@ function rejectionRefusal(
       ? "Keep that field as it is, use another name, or delete the old object first."
       : "Fix the field, then send the command again.";
   const refusal = refuse("cluster-rejects", `Rejected by cluster ${cluster}: ${detail}`, hint);
+  if (isWebhook && isRejection(answer)) return withCause("webhook-unreachable", refusal);
   return faults.length === 0 ? refusal : withDetail({ kind: "field-faults", faults }, refusal);
 }
 

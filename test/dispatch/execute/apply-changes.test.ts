@@ -21,7 +21,7 @@ import {
 import { endLease, halt, meanwhile, Stage, shutDown, summaryOf, takeOver, verbsPlanning } from "./stage.ts";
 
 const unchanged = live(before);
-const throttled = { kind: "turned-away", afterMs: 1_000 } as const;
+const renewed = { kind: "turned-away", afterMs: 0 } as const;
 
 for (const known of ["written", "found-done", "proposed"] as const)
   test(`a change that is recorded as ${known} is skipped, and the next one is sent`, async () => {
@@ -98,7 +98,7 @@ test("a halt after the intent is recorded stops the call, and the step says so",
 test("nothing is sent under a lease that ended while the object was read", async () => {
   const at = new Stage({ reads: [meanwhile(endLease, unchanged)] });
   assert.equal(summaryOf(await at.apply()), "lost: the lease ran out before the call was sent");
-  assert.deepEqual(at.steps, ["intended"]);
+  assert.deepEqual(at.steps, ["not-started"]);
 });
 
 test("a lease that has nearly ended while the object was read is renewed, and the call is sent", async () => {
@@ -153,27 +153,28 @@ test("a creation whose name is taken by its own late first call is found done", 
   assert.deepEqual([at.steps, at.sent], [["found-done"], []]);
 });
 
-test("a throttled call is sent again after the wait", async () => {
-  const at = new Stage({ reads: [unchanged, unchanged], writes: [throttled, written] });
+test("a call is sent again at once with a renewed credential", async () => {
+  const at = new Stage({ reads: [unchanged, unchanged], writes: [renewed, written] });
   assert.equal(summaryOf(await at.apply()), "all-written");
   assert.deepEqual(at.sent, ["PATCH", "PATCH"]);
 });
 
-test("a throttled call is not sent again by a runner that shuts down", async () => {
-  const at = new Stage({ reads: [unchanged], writes: [meanwhile(shutDown, throttled)] });
+test("a rejected call is not sent again by a runner that shuts down", async () => {
+  const at = new Stage({ reads: [unchanged], writes: [meanwhile(shutDown, renewed)] });
   assert.equal(summaryOf(await at.apply()), "left");
 });
 
-test("a runner whose lease ended during a throttled call writes nothing more, not even a fence", async () => {
-  const writes = [written, meanwhile(endLease, throttled)];
+test("a runner whose lease ended during a rejected call writes nothing more, not even a fence", async () => {
+  const writes = [written, meanwhile(endLease, renewed)];
   const at = new Stage({ known: "intended", reads: [unchanged, unchanged], writes });
   assert.match(summaryOf(await at.apply()), /^lost: The lease of r1 .* expired/);
   assert.deepEqual(at.sent, ["fence", "PATCH"]);
 });
 
-test("a call is given up if the server asks for too long a wait", async () => {
-  const at = new Stage({ reads: [unchanged], writes: [{ ...throttled, afterMs: 61_000 }] });
-  assert.match(summaryOf(await at.apply()), /^failed: .*The API server was overloaded and changed nothing/);
+test("a call is given up if the server rejects each new credential", async () => {
+  const writes = Array.from({ length: 11 }, () => renewed);
+  const at = new Stage({ reads: writes.map(() => unchanged), writes });
+  assert.match(summaryOf(await at.apply()), /^failed: .*kept rejecting the bot's credentials/);
 });
 
 test("after a conflict, a change that still means the same is sent again", async () => {

@@ -140,6 +140,7 @@ test("a call that could outlast the lease is not sent", async () => {
     if (at.steps.includes("intended")) at.now = at.leaseUntil - 1;
   };
   assert.equal(summaryOf(await at.apply()), "lost: the lease ran out before the call was sent");
+  assert.deepEqual(at.steps, ["not-started"]);
 });
 
 /** Reads the result back, and gives up after one look. */

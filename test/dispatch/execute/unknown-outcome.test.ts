@@ -16,13 +16,14 @@ import {
   inRun,
   live,
   object,
+  refused,
   unanswered,
   unapproved,
   unreachable,
   update,
   written,
 } from "./samples.ts";
-import { endLease, meanwhile, type Script, Stage, shutDown, summaryOf, takeOver } from "./stage.ts";
+import { endLease, meanwhile, type Script, Stage, summaryOf, takeOver } from "./stage.ts";
 
 async function lookUp(change: PreviewedChange, script: Script, first?: (at: Stage) => void) {
   const at = new Stage({ changes: [change], known: "intended", ...script });
@@ -65,8 +66,8 @@ test("a call may be sent again once a fence has landed, also after a conflict", 
   assert.deepEqual([ended, at.sent], ["not-done", ["fence", "fence"]]);
 });
 
-test("a fence without an answer is not repeated, and leaves the outcome unknown", async () => {
-  const { at, ended } = await lookUp(update, { reads: [unchanged, unchanged], writes: [unanswered] });
+test("a fence that is forbidden is not repeated, and leaves the outcome unknown", async () => {
+  const { at, ended } = await lookUp(update, { reads: [unchanged, unchanged], writes: [refused] });
   assert.match(ended, mayArrive);
   assert.deepEqual(at.sent, ["fence"]);
 });
@@ -91,10 +92,10 @@ test("an object that can't be read after the wait leaves the outcome unknown", a
   assert.match(ended, /^unknown: .*The cluster forbids it/);
 });
 
-test("a cluster that does not answer is asked five times", async () => {
+test("a cluster that does not answer is asked five times, and then waited for", async () => {
   const four = Array.from({ length: 4 }, () => unreachable);
   assert.equal((await lookUp(update, { reads: [...four, live(after)] })).ended, "stepped");
-  assert.match((await lookUp(update, { reads: [...four, unreachable] })).ended, /^unknown: .*does not answer/);
+  assert.match((await lookUp(update, { reads: [...four, unreachable] })).ended, /^held: .*does not answer/);
 });
 
 test("a cluster that forbids the read is asked once", async () => {
@@ -112,8 +113,16 @@ for (const [what, answer] of [
     assert.match(ended, /^lost: The lease of r1 .* expired/);
   });
 
-test("a run creates an object again that is still missing after the wait", async () => {
-  assert.equal((await lookUp(creation, { request: inRun, reads: [null, null] })).ended, "not-done");
+const jobKind = { ...object.kind, group: "batch", kind: "Job", resource: "jobs", singular: "job" };
+const job: PreviewedChange = { ...creation, object: { ...creation.object, kind: jobKind } };
+
+test("an object that is still missing after the wait is created again, and a Job only by a run", async () => {
+  assert.equal((await lookUp(creation, { reads: [null, null] })).ended, "not-done");
+  assert.equal((await lookUp(job, { request: inRun, reads: [null, null] })).ended, "not-done");
+});
+
+test("a read that fails after the wait is waited for", async () => {
+  assert.match((await lookUp(creation, { reads: [null, unreachable] })).ended, /^held: /);
 });
 
 const withCall = (change: PreviewedChange, call: Partial<PreviewedChange["call"]>): PreviewedChange => ({
@@ -122,39 +131,27 @@ const withCall = (change: PreviewedChange, call: Partial<PreviewedChange["call"]
 });
 
 for (const [what, change, request] of [
-  ["a person asked for it", creation, {}],
+  ["a person asked for a Job", job, {}],
+  ["the bot may not read it", { ...creation, isUnreadable: true }, {}],
   ["the call is no creation", withCall(update, { method: "POST" }), inRun],
-  ["the call is a patch, which the server would take twice", withCall(creation, { method: "PATCH" }), inRun],
+  ["the call is a patch, which the server would take twice", withCall(job, { method: "PATCH" }), inRun],
   ["its owner may have removed it", withCall(creation, { body: { metadata: { ownerReferences: [{}] } } }), inRun],
-  ["its TTL may have removed it", { ...creation, after: { ...after, spec: { ttlSecondsAfterFinished: 5 } } }, inRun],
+  ["its TTL may have removed it", { ...job, after: { ...after, spec: { ttlSecondsAfterFinished: 5 } } }, inRun],
 ] as const)
   test(`the call for a missing object is not sent again if ${what}`, async () => {
     assert.match((await lookUp(change, { request, reads: [null, null] })).ended, mayArrive);
   });
 
-test("a fence that did not reach the bot's own webhook is sent again", async () => {
-  const writes = [webhookAway, webhookAway, webhookAway, webhookAway, written];
-  const { ended } = await lookUp(update, { reads: writes.map(() => unchanged), writes });
-  assert.equal(ended, "not-done");
-});
-
 for (const [what, answer] of [
-  ["the API server is overloaded", { kind: "turned-away", afterMs: 3_000 }],
-  ["the bot's own webhook stays away too long", { ...webhookAway, afterMs: 600_000 }],
+  ["gets no answer", unanswered],
+  ["does not reach the cluster", { kind: "refused", refusal: unreachable }],
+  ["meets an overloaded server", { kind: "turned-away", afterMs: 3_000 }],
+  ["does not reach the bot's own webhook", webhookAway],
 ] as const)
-  test(`a fence is not repeated if ${what}`, async () => {
-    const { at, ended } = await lookUp(update, { reads: [unchanged, unchanged], writes: [answer] });
-    assert.match(ended, mayArrive);
-    assert.deepEqual(at.sent, ["fence"]);
-  });
-
-for (const [what, event, expected] of [
-  ["was replaced", takeOver, /^lost: Another replica/],
-  ["shuts down", shutDown, /^left$/],
-] as const)
-  test(`a runner that ${what} while its webhook is away sends no further fence`, async () => {
-    const { ended } = await lookUp(update, { reads: [unchanged], writes: [meanwhile(event, webhookAway)] });
-    assert.match(ended, expected);
+  test(`a fence that ${what} holds the request, and leaves the call in doubt`, async () => {
+    const { at, ended } = await lookUp(update, { reads: [unchanged], writes: [answer] });
+    assert.match(ended, /^held: /);
+    assert.deepEqual([at.sent, at.steps], [["fence"], ["unknown"]]);
   });
 
 test("an unknown outcome does not name a pod that the requester may not read", async () => {

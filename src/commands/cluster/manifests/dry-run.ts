@@ -63,6 +63,8 @@ export async function dryRunApply(cluster: Cluster, sent: ApplyInput, mode: Conf
   for (const removes of removalsToTry(sent, mode)) {
     const result = await settleConflicts(cluster, { ...sent, removes }, mode);
     if (!isRefusal(result) || result.code !== "cluster-rejects") return result;
+    // The plan must not depend on which try has met a fault.
+    if (result.cause === "webhook-unreachable") return result;
     rejections.push(result);
   }
 

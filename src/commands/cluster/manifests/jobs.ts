@@ -42,6 +42,7 @@ async function planByDryRun(
   const prepared = await prepareDocument(context.cluster, object, context.options);
   // A Job is never deleted because the cluster was unreachable for a moment.
   if (isRefusal(prepared) && prepared.code !== "cluster-rejects") return prepared;
+  if (isRefusal(prepared) && prepared.cause === "webhook-unreachable") return prepared;
 
   const isApplied = !isRefusal(prepared) && !("conflicts" in prepared);
   if (live === null) return isApplied ? { ...toEntry(prepared), ...jobDigest(object) } : prepared;

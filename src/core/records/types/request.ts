@@ -127,6 +127,15 @@ export interface StepRecord {
   readonly batch?: LastBatch;
 }
 
+interface Hold {
+  /** A sentence about the last fault. */
+  readonly why: string;
+  /** How many tries in a row have met a fault. */
+  readonly tries: number;
+  /** The time of the next try. The lease ends then, and recovery goes on with the request. */
+  readonly until: number;
+}
+
 export interface Execution {
   /** Names the process that holds the claim. A restarted process has a new name. */
   readonly runner: string;
@@ -140,6 +149,10 @@ export interface Execution {
   readonly commit?: CommitProgress;
   /** A sentence that says who has asked the executor to stop its SQL. */
   readonly stop?: string;
+  /** Set from a fault that may pass, until the next change has landed. */
+  readonly hold?: Hold;
+  /** When it last went on after such a fault. */
+  readonly resumedAt?: number;
   readonly restarts?: readonly SentRestart[];
   /** How the Jobs ended that the cluster deletes by itself, by their full names. */
   readonly endedJobs?: Readonly<Record<string, { readonly kind: "reached" | "failed"; readonly message: string }>>;

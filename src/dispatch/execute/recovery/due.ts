@@ -2,6 +2,7 @@
 
 import { kindOfPlan } from "../../../changes/kinds/index.ts";
 import type { RequestId } from "../../../core/ids.ts";
+import { isHeld, isInDoubt } from "../../../core/records/applied-progress.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { runsDuringHalt } from "../../../core/records/runs-during-halt.ts";
 import type { Deps } from "../../deps.ts";
@@ -33,5 +34,7 @@ export async function findDueRequest(
 async function waitsForHalt({ store }: Deps, request: Request): Promise<boolean> {
   if (request.state !== "executing" || runsDuringHalt(request)) return false;
   if (kindOfPlan(request.plan).recoversDuringHalt(request)) return false;
+  // Nothing needs to be looked up, so the halt stops it as it stops any running request.
+  if (isHeld(request) && request.execution?.steps.some(isInDoubt) === false) return false;
   return (await haltFor(store, request.requester)) !== null;
 }

@@ -3,6 +3,7 @@
 import type { Holder } from "../../../approvals/lifecycle/events.ts";
 import { unreadableRequestRefusal } from "../../../approvals/lifecycle/unreadable.ts";
 import { kindOfPlan } from "../../../changes/kinds/index.ts";
+import { isHeld, isInDoubt } from "../../../core/records/applied-progress.ts";
 import { releaseIn } from "../../../core/records/helm.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
 import type { Request } from "../../../core/records/request.ts";
@@ -10,6 +11,7 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { clusterConfig } from "../../cluster-config.ts";
 import type { ExecutionContext, ExecutionDeps } from "../../handling.ts";
 import { contextAsRequester, type JobOutcome, leaseMs } from "../context.ts";
+import { formatStopped } from "../record-result.ts";
 import type { Claimed } from "../stages/claim.ts";
 import { transition } from "../transition.ts";
 
@@ -56,7 +58,11 @@ function uncheckedEnd(
   if (goal === "unchanged") return { outcome: "failed", message: `The bot merges nothing. ${why}` };
   if (request.state === "verifying" && goal === "unconfirmed")
     return { outcome: "unconfirmed", message: `Not confirmed. ${why}` };
-  if ((request.execution?.steps.length ?? 0) === 0) return { outcome: "failed", message: `Nothing was sent. ${why}` };
+
+  const steps = request.execution?.steps ?? [];
+  if (steps.every(({ state }) => state === "not-started"))
+    return { outcome: "failed", message: `Nothing was sent. ${why}` };
+  if (isHeld(request) && !steps.some(isInDoubt)) return { outcome: "failed", message: formatStopped(request, refusal) };
   return {
     outcome: "unknown",
     message: `Outcome unknown. ${why} Check the objects before you request it again.`,

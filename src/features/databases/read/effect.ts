@@ -17,7 +17,10 @@ export function readEffect(deps: Deps, id: RequestId, change: EffectChange): Eff
   return {
     retry: "never",
     // A database keeps no trace of a read. After an intent, `follow` says what became of it, and that is never unknown.
-    readState: async () => ((await deps.store.requests.get(id))?.execution?.steps.length === 0 ? "undone" : "done"),
+    readState: async () => {
+      const steps = (await deps.store.requests.get(id))?.execution?.steps;
+      return steps?.every(({ state }) => state === "not-started") ? "undone" : "done";
+    },
     async send(_deadlineMs, now) {
       for (const [other, until] of permits) if (until <= now) permits.delete(other);
       permits.set(id, now + watchLeaseMs);
