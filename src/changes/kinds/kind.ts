@@ -1,7 +1,7 @@
 // Lists the questions that each kind of change answers about the lifecycle of its request.
 
 import type { Json } from "../../core/json/json.ts";
-import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Locator } from "../../core/kube/kube.ts";
 import type { Button } from "../../core/messages/message.ts";
 import type { Plan, PlannedChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -12,7 +12,7 @@ import type { Request } from "../../core/records/request.ts";
  */
 export interface ChangeKind<C extends PlannedChange = PlannedChange> {
   /** The objects that the change writes indirectly. They are locked together with its own target. */
-  alsoLocks(change: C): readonly ObjectRef[];
+  alsoLocks(change: C): readonly Locator[];
 
   /** The buttons that replace the usual ones on the card, from the start on. null keeps the usual ones. */
   readonly buttons: (request: Request) => readonly Button[] | null;
