@@ -2,6 +2,7 @@
 
 import { kindOfChange, kindOfPlan } from "../../changes/kinds/index.ts";
 import { changeView } from "../../changes/view.ts";
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, mapAt } from "../../core/json/json.ts";
 import { objectChanges, type PlannedChange } from "../../core/records/plan.ts";
@@ -9,10 +10,11 @@ import type { Request } from "../../core/records/request.ts";
 
 /** Whether both would make the same change, with the same terms. */
 export function isSameChange(a: Request, b: Request): boolean {
-  if (!isComparable(a) || !isComparable(b) || termsKey(a) !== termsKey(b)) return false;
+  const first = contentKey(a);
+  if (first === null) return false;
+  const second = contentKey(b);
+  if (second === null || termsKey(a) !== termsKey(b)) return false;
 
-  const [first, second] = [contentKey(a), contentKey(b)];
-  if (first === null || second === null) return false;
   // Changes can hold the requester's name or reason, so the same command with the same title counts too.
   return first === second || commandKey(a) === commandKey(b);
 }
@@ -58,12 +60,14 @@ function commandKey(request: Request): string {
   return withoutStamps(canonicalJson([invocation.verb, invocation.args, plan.title, objects]), request);
 }
 
-/** Returns null if no other request may take the place of this one. */
-function contentKey(request: Request): string | null {
+/** Returns null if no other request may take the place of this one. It is cached, since one is compared with many. */
+const contentKey = memoizeWeak((request: Request): string | null => {
+  if (!isComparable(request)) return null;
+
   const contents = request.plan.changes.map(comparedContent);
   if (contents.includes(null)) return null;
   return withoutStamps(canonicalJson(contents), request).replaceAll(`countersign:${request.requester.userId}`, "*");
-}
+});
 
 const comparedContent = (change: PlannedChange): Json | null => kindOfChange(change).comparedContent(change);
 
