@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { endAfterRestore } from "../../src/approvals/lifecycle/restored.ts";
+import { kindOfChange } from "../../src/changes/kinds/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { buttonParts } from "../../src/dispatch/render/card-buttons.ts";
 import { asker, context, executing, verifying, written } from "../approvals/fixtures.ts";
@@ -63,4 +64,23 @@ test("a rollback supersedes the wait for a rollout, but not for a command", () =
     step(request, { kind: "supersede", verb: "rollback", request: "r-2222222" }, context());
   assert.equal(supersede(watched(object)).request.state, "superseded");
   assert.equal(supersede(watched(object, command("job"))).code, "target-locked");
+});
+
+test("a command that was not sent yet is never said to be running", () => {
+  const request = writing({ ...object, isAwaited: true }, command("job"));
+  const waiting = { ...request, execution: { ...request.execution, steps: [written] } };
+  assert.equal(step(waiting, { kind: "cancel", by: asker, reason: null }, context()).request.state, "superseded");
+
+  const pending = { ...request, state: "pending", execution: null };
+  assert.match(endAfterRestore(pending, start).request.says, /^It does not run/);
+});
+
+test("after a restore, only batches are said to be partly done", () => {
+  assert.match(endAfterRestore(writing(batches), start).request.says, /may be partly or fully done/);
+  assert.match(endAfterRestore(writing(sql({ kind: "write" })), start).request.says, /^It does not run/);
+});
+
+test("the drift of SQL names only what it reaches newly", () => {
+  const [before, after] = [sql({ effects: ["trigger a"] }), sql({ effects: ["trigger a", "trigger b"] })];
+  assert.deepEqual(kindOfChange(after).drift(before, after), ["reaches more: trigger b"]);
 });
