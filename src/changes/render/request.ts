@@ -1,4 +1,4 @@
-// Renders the parts of a request's card: risks, changes, requester, reason, state and steps.
+// Renders the parts of a request's card: risks, changes, requester, reason and state.
 
 import { shortDigest } from "../../core/json/digest.ts";
 import {
@@ -18,15 +18,7 @@ import { isHttpCall } from "../../core/records/http-call.ts";
 import { readOldEndFacts } from "../../core/records/old-sentences.ts";
 import { findRunbookChange, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
-import {
-  awaitsMerge,
-  isNoLongerWatched,
-  isOver,
-  type Request,
-  type StepRecord,
-  type Ticket,
-  writtenAsApproved,
-} from "../../core/records/request.ts";
+import { awaitsMerge, isNoLongerWatched, isOver, type Request, type Ticket } from "../../core/records/request.ts";
 import { findSql } from "../../core/records/sql.ts";
 import { isCommandOrSql } from "../../core/sql/command-or-sql.ts";
 import { plural } from "../../core/text/plural.ts";
@@ -36,7 +28,6 @@ import type { ChangeCardContent } from "../change-view.ts";
 import { changeDisplay } from "../display/index.ts";
 import { moreInDiffNote } from "../format.ts";
 import { startsUnwatchedRun } from "../unwatched-run.ts";
-import { changeView } from "../view.ts";
 import { plannedUndoParts } from "./auto-undo.ts";
 import { cardEssentialParts } from "./essentials.ts";
 import { existingFirst } from "./existing-first.ts";
@@ -325,42 +316,3 @@ export function sentence(message: string): string {
 
 /** Like `sentence`, with the commands in it formatted as code. */
 export const sentenceText = (message: string): Text => commands(sentence(message));
-
-/** Shows the outcome for each object, including those not reached, when the state alone does not say enough. */
-export function stepParts(request: Request): readonly Piece[] {
-  const steps = request.execution?.steps ?? [];
-  const hasFailed = request.state === "failed" || request.state === "unknown";
-  if (request.execution === null || (steps.length <= 1 && !hasFailed)) return [];
-  // A command is not "written", and its result says what is known.
-  if (request.plan.changes.some(isCommandOrSql)) return [];
-  // For a canary that was reverted, "was written" would mislead.
-  if (request.plan.end?.canary !== undefined && steps[0]?.state === "written") return [];
-  return request.plan.changes.map((change, index): Piece => {
-    const step = steps.find((entry) => entry.index === index);
-    if (step === undefined) {
-      const name = changeView(change).name;
-      return {
-        kind: "text",
-        icon: "info",
-        text: [code(name), isOver(request) ? " was not touched." : " comes later."],
-      };
-    }
-    const isWritten = step.state === "written" || step.state === "found-done";
-    const icon = isWritten ? "ok" : step.state === "not-started" ? "info" : "warn";
-    // The request's own outcome stands above these lines, and quotes the step at which it stopped.
-    const isInOutcome = !isWritten && isOver(request) && request.says.includes(step.says);
-    const message = step.says === writtenAsApproved || isInOutcome ? "" : ` ${step.says}`;
-    return { kind: "text", icon, text: [code(step.object), ...commands(` ${stepLabels[step.state]}.${message}`)] };
-  });
-}
-
-const stepLabels = {
-  intended: "is being sent",
-  proposed: "was not changed",
-  written: "was written",
-  changed: "was written, but the result differs from what was approved",
-  refused: "was refused",
-  unknown: "has an unknown outcome",
-  "not-started": "was not touched",
-  "found-done": "was already done",
-} as const satisfies Record<StepRecord["state"], string>;

@@ -11,9 +11,9 @@ import {
   requestFields,
   sentence,
   stateIcon,
-  stepParts,
 } from "../../changes/render/request.ts";
 import { calledText, pagedParts } from "../../changes/render/review.ts";
+import { stepParts } from "../../changes/render/steps.ts";
 import { voteParts } from "../../changes/render/votes.ts";
 import { bold, message, type Part } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";

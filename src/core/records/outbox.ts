@@ -25,6 +25,8 @@ export interface OutboxMessage {
   readonly lane: "answer" | "card" | "story" | "audit";
   /** An update or an audit line that nobody waits for. It is held briefly, to be sent with what follows. */
   readonly routine?: boolean;
+  /** A routine update is also held until the one before it is this old. */
+  readonly intervalMs?: number;
   /** If it can't be posted, those who approved its request get it too, besides the requester. */
   readonly notifyApprovers?: true;
 }

@@ -12,13 +12,13 @@ import {
   plannedStartText,
   sentence,
   stateIcon,
-  stepParts,
   undoText,
   warningParts,
 } from "../../changes/render/request.ts";
 import { calledText, pagedParts, remindButtons, voteButtons } from "../../changes/render/review.ts";
 import { commonRiskParts, riskPartsAround } from "../../changes/render/risks.ts";
 import { shownRisks } from "../../changes/render/shown-risks.ts";
+import { stepParts } from "../../changes/render/steps.ts";
 import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { timedEditParts } from "../../changes/render/timed-edit.ts";
 import { lookingParts, voteParts } from "../../changes/render/votes.ts";
@@ -35,6 +35,7 @@ import {
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import { isBetweenWrites } from "../../core/records/applied-progress.ts";
+import { hasOnlyProgress } from "../../core/records/large-request.ts";
 import { isPagedWithoutCard } from "../../core/records/paged.ts";
 import { findRunbookChange } from "../../core/records/plan.ts";
 import { findPodCommand } from "../../core/records/pod-command.ts";
@@ -249,7 +250,7 @@ function stateText({ request, approvalStatus, progress }: CardFacts): Text {
   const stateLabel: Text = [bold(sentence(state)), ...plannedStartText(request)];
   // While it runs, the bar shows its progress.
   const isComplete = stateDetail(request) === "" || (progress !== null && progressParts(request, progress).length > 0);
-  if (isComplete) return stateLabel;
+  if (isComplete || hasOnlyProgress(request)) return stateLabel;
   // "Cancelled by ben" says that it was cancelled.
   const message = outcomeText(request);
   if (request.state === "unconfirmed" && endFactsOf(request).isReadBackMissing)

@@ -1,6 +1,7 @@
 // Describes a request's state or outcome without repetition, for its card and for the message to its requester.
 
-import { sentenceText, stepParts } from "../../changes/render/request.ts";
+import { sentenceText } from "../../changes/render/request.ts";
+import { stepParts } from "../../changes/render/steps.ts";
 import { type Piece, type Text, time } from "../../core/messages/message.ts";
 import { activeVotes, type Request, type StepRecord } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";

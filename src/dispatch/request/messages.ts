@@ -8,6 +8,7 @@ import { message, person } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import { isPartlyWritten } from "../../core/records/applied-progress.ts";
+import { isLargePlan, largeCardIntervalMs } from "../../core/records/large-request.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Invocation } from "../../core/records/plan.ts";
 import { isApprovedWithRun, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
@@ -88,7 +89,8 @@ export function buildCard(
 export function buildStepCard(deps: CardDeps, request: Request, state: CardState): OutboxMessage {
   const opensVote = request.state === "pending" && request.votes.length === 0 && state.missing !== undefined;
   const isAwaited = opensVote || request.brokenGlass !== undefined || state.halted !== null || isOver(request);
-  return { ...buildCard(deps, request, state), routine: !isAwaited };
+  const card = { ...buildCard(deps, request, state), routine: !isAwaited };
+  return request.execution !== null && isLargePlan(request.plan) ? { ...card, intervalMs: largeCardIntervalMs } : card;
 }
 
 /** The card that was voted on says that it no longer counts, and keeps what it showed. */

@@ -15,10 +15,11 @@ import { recordAudit } from "../record-audit.ts";
 import { stopSyncLater } from "../syncs/started.ts";
 import { noteUnsuspend, syncTemporaryChange } from "../temporary/record.ts";
 import { haltFor } from "./on-hold.ts";
+import { paceCard } from "./pace-card.ts";
 
 /** `before` must have been read in this transaction. */
 export async function storeStep(deps: Deps, tx: Tx, step: { before: Request; next: Applied; now: number }) {
-  const { request, effects } = step.next;
+  const { request } = step.next;
   if (!(await tx.requests.replace(request, step.before.revision)))
     throw new Error(`request ${request.id} changed within its own transaction`);
   await onTransition(deps, tx, request);
@@ -27,7 +28,7 @@ export async function storeStep(deps: Deps, tx: Tx, step: { before: Request; nex
   await noteUnsuspend(deps, tx, step.before, request);
   await stopSyncLater(tx, request, step.now);
   await scheduleCheck(tx, request, step.now);
-  await writeEffects(deps, tx, request, effects);
+  await writeEffects(deps, tx, request, paceCard(deps, step.next, step.now));
   await syncAutoUndo(deps, tx, request);
   if (isOver(request)) await tx.jobs.drop(request.id, ["remind", "expire", "recover"]);
 }

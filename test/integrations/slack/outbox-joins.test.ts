@@ -146,3 +146,15 @@ test("a restored database hides no new row, and what it lost is not sent", async
   await put(said("new"));
   assert.deepEqual([await roundIn(0), await roundIn(5_000), shown()], [1, 0, ["new"]]);
 });
+
+test("a card with an interval gets no routine update sooner, but its end at once", async (t) => {
+  const { put, roundIn, shown } = await bench(t);
+  const large = (text: string, routine: boolean) => ({ ...card(text, routine), intervalMs: 3_000 });
+  await put(large("posted", false));
+  await roundIn(0);
+
+  await put(large("10 written", true));
+  assert.deepEqual([await roundIn(2_999), await roundIn(1), shown()], [0, 1, ["10 written"]]);
+  await put(large("done", false));
+  assert.deepEqual([await roundIn(0), shown()], [1, ["done"]]);
+});

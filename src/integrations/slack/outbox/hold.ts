@@ -29,5 +29,6 @@ export function sendableAt(queue: readonly OutboxRow[], { joins, lastSentAt }: H
   }
   // A first post is never held. A row keeps the age of the version that it replaced, even if that one was sent.
   const sentAt = isHeld && first.living ? lastSentAt(first.key) : null;
-  return sentAt === null ? first.createdAt : Math.max(first.createdAt, sentAt) + routineUpdateMs;
+  if (sentAt === null) return first.createdAt;
+  return Math.max(Math.max(first.createdAt, sentAt) + routineUpdateMs, sentAt + (first.intervalMs ?? 0));
 }

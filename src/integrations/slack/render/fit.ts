@@ -1,12 +1,14 @@
 // Fits a message into Slack's limits by moving large parts into files. Risk facts and buttons always stay.
 import type { KnownBlock } from "@slack/types";
+import { digestOfText, shortDigest } from "../../../core/json/digest.ts";
 import type { Attachment, Message, Part, Piece } from "../../../core/messages/message.ts";
 import { keepButtons, listLeaves, mapLeaves } from "../../../core/messages/pieces.ts";
 import { renderParts } from "./blocks.ts";
 import { limits } from "./limits.ts";
 import { countRows, limitListRows, maxListRows } from "./list.ts";
-import { canMove, type FileLocation, moveToFile, partText } from "./move.ts";
+import { canMove, type FileLocation, partText } from "./move.ts";
 import { type BlockContainer, olderBlocks } from "./older-blocks.ts";
+import { shrinkingLayouts } from "./shrink.ts";
 import { blocksSize } from "./size.ts";
 import { escapeMarkup } from "./text.ts";
 import { visibleLine } from "./visible.ts";
@@ -51,27 +53,19 @@ export function fit(message: Message, budget: RenderBudget): Fitted {
 type WithoutLists = Omit<Message, "parts"> & { readonly parts: readonly Piece[] };
 
 function fitParts(message: WithoutLists, budget: RenderBudget): Fitted {
-  const states = listLeaves(message.parts).map((part) => ({ part, step: 0 }));
-  for (;;) {
-    const layouts = states.map(({ part, step }, index) => moveToFile(part, index, { step, files: budget.files }));
+  const text = fallbackText(message.summary);
+  const unmoved = renderIfFits(message.parts, budget);
+  if (unmoved !== null) return { text, blocks: unmoved, attachments: message.attachments, whole: true };
+
+  for (const layouts of shrinkingLayouts(listLeaves(message.parts), budget)) {
     const layoutIterator = layouts.values();
-    const blocks = renderIfFits(
-      mapLeaves(message.parts, () => layoutIterator.next().value?.parts ?? []),
-      budget,
-    );
-    if (blocks !== null) {
-      const files = layouts.flatMap(({ file }) => (file === null ? [] : [file]));
-      return {
-        text: fallbackText(message.summary),
-        blocks,
-        attachments: [...message.attachments, ...files],
-        whole: true,
-      };
-    }
-    const largest = largestMovable(states, layouts);
-    if (largest === null) return fitByTruncating(message, budget);
-    largest.step += 1;
+    const parts = mapLeaves(message.parts, () => layoutIterator.next().value?.parts ?? []);
+    const blocks = renderIfFits(parts, budget);
+    if (blocks === null) continue;
+    const files = layouts.flatMap(({ file }) => file ?? []);
+    return { text, blocks, attachments: [...message.attachments, ...files], whole: true };
   }
+  return fitByTruncating(message, budget);
 }
 
 /** Returns null unless the older blocks fit, since Slack may refuse the newer ones. The newer ones are used if they fit too. */
@@ -86,61 +80,42 @@ function fitsIn(blocks: readonly KnownBlock[], budget: RenderBudget): boolean {
   return blocks.length <= budget.blocks && blocksSize(blocks) <= budget.bytes;
 }
 
-interface PartState {
-  readonly part: Piece;
-  /** 0: the part stays whole. 1: some lines stay. 2: only a line that names the file stays. */
-  step: number;
-}
-
-function largestMovable(
-  states: readonly PartState[],
-  layouts: readonly { readonly parts: readonly Part[] }[],
-): PartState | null {
-  let largest: PartState | null = null;
-  let max = 0;
-  for (const [index, entry] of states.entries()) {
-    if (entry.step >= 2 || !canMove(entry.part)) continue;
-    const size = JSON.stringify(layouts[index]?.parts ?? []).length;
-    if (size > max) {
-      max = size;
-      largest = entry;
-    }
-  }
-  return largest;
-}
-
 /** For more risk facts and fields than Slack can show: keeps the first, puts all in a file, and disables approving. */
 function fitByTruncating(message: WithoutLists, budget: RenderBudget): Fitted {
-  const file: Attachment = {
-    name: "whole-message.txt",
-    title: "The whole message",
-    text: message.parts.map(partText).join("\n"),
-  };
-  const notice: Part = {
-    kind: "text",
-    icon: "stop",
-    text: [
-      `This is too long for Slack. The full text is in the file ${file.name}. It can't be approved from here: make the change smaller, or split it.`,
-    ],
-  };
+  const file = wholeMessageFile(message);
+  const notice = truncationNotice(message, file);
   const fixedParts = listLeaves(keepButtons(message.parts, ({ action }) => action !== "open-approve")).filter(
     (part) => part.kind !== "line" && !canMove(part),
   );
-  for (let count = fixedParts.length; count >= 0; count -= 1) {
+  const renderFirst = (count: number): readonly KnownBlock[] | null => {
     const buttons = fixedParts.slice(count).filter((part) => part.kind === "buttons");
-    const blocks = renderIfFits([...fixedParts.slice(0, count), notice, ...buttons.slice(0, 3)], budget);
-    if (blocks !== null) {
-      const attachments = [...message.attachments, file];
-      return { text: fallbackText(message.summary), blocks, attachments, whole: false };
-    }
-  }
-  const attachments = [...message.attachments, file];
-  return {
-    text: fallbackText(message.summary),
-    blocks: renderParts([notice], budget.place),
-    attachments,
-    whole: false,
+    return renderIfFits([...fixedParts.slice(0, count), notice, ...buttons.slice(0, 3)], budget);
   };
+
+  // A binary search for the most parts that fit.
+  let blocks: readonly KnownBlock[] = renderParts([notice], budget.place);
+  for (let [low, high] = [0, fixedParts.length]; low <= high; ) {
+    const count = Math.floor((low + high) / 2);
+    const rendered = renderFirst(count);
+    if (rendered === null) high = count - 1;
+    else [blocks, low] = [rendered, count + 1];
+  }
+  return { text: fallbackText(message.summary), blocks, attachments: [...message.attachments, file], whole: false };
+}
+
+/** A thread gets each name only once, so an updated message needs a new name for its new text. */
+function wholeMessageFile({ parts }: WithoutLists): Attachment {
+  const text = parts.map(partText).join("\n");
+  const digest = shortDigest(digestOfText(text));
+  return { name: `whole-message-${digest}.txt`, title: `The whole message, sha256 ${digest}…`, text };
+}
+
+function truncationNotice({ parts }: WithoutLists, file: Attachment): Part {
+  const approvals = listLeaves(keepButtons(parts, ({ action }) => action === "open-approve"));
+  const isAsking = approvals.some(({ kind }) => kind === "buttons");
+  const advice = isAsking ? " It can't be approved from here: make the change smaller, or split it." : "";
+  const text = `This is too long for Slack. The full text is in the file ${file.name}.${advice}`;
+  return { kind: "text", icon: "stop", text: [text] };
 }
 
 /**
