@@ -25,7 +25,8 @@ export const usage = `npm run bench                every benchmark
 --quick            fewer rounds
 --guards           only counts and memory, as in CI
 --soak [MINUTES]   memory over time, with --speed N for its clock
---profile FOLDER   CPU profiles of the end-to-end load, or heap snapshots of the soak`;
+--sizes N,N        only apply, with these numbers of objects
+--profile FOLDER   CPU profiles of the end-to-end load or of --sizes, or heap snapshots of the soak`;
 
 export function parseBenchArgs(args: readonly string[]): BenchArgs {
   const { values, positionals } = parseArgs({
@@ -37,6 +38,7 @@ export function parseBenchArgs(args: readonly string[]): BenchArgs {
       keep: { type: "boolean", default: false },
       profile: { type: "string" },
       quick: { type: "boolean", default: false },
+      sizes: { type: "string" },
       soak: { type: "boolean", default: false },
       speed: { type: "string" },
     },
@@ -44,6 +46,7 @@ export function parseBenchArgs(args: readonly string[]): BenchArgs {
   if (values.soak) return soakArgs(positionals[0], values);
   const [stray] = positionals;
   if (stray !== undefined) throw new Error(`there is nothing called ${stray}: for one benchmark, --only ${stray}`);
+  if (values.sizes !== undefined) return applyArgs(values.sizes, values.profile);
   if (values.profile !== undefined) {
     const pace = { quick: values.quick, profile: resolve(values.profile) };
     return { chosen: [benchmarkNamed("end-to-end")], pace, keptIn: null };
@@ -55,6 +58,14 @@ export function parseBenchArgs(args: readonly string[]): BenchArgs {
   }
   const isKept = (values.only === undefined && !values.quick) || values.keep;
   return { chosen: named, pace: { quick: values.quick }, keptIn: isKept ? "results.json" : null };
+}
+
+function applyArgs(list: string, profile: string | undefined): BenchArgs {
+  const sizes = [...new Set(list.split(",").map(Number))].toSorted((a, b) => a - b);
+  if (!sizes.every((size) => Number.isSafeInteger(size) && size >= 1 && size <= 1_000))
+    throw new Error(`--sizes takes numbers from 1 to 1000, not ${list}: npm run bench -- --sizes 10,100`);
+  const pace = { quick: false, sizes, ...(profile !== undefined && { profile: resolve(profile) }) };
+  return { chosen: [benchmarkNamed("apply")], pace, keptIn: null };
 }
 
 /** The slope of a shorter soak is too uncertain to be saved, and snapshots add to the peak of memory. */

@@ -10,8 +10,10 @@ export interface BenchOptions {
   readonly minutes?: number;
   /** Of the soak: how many times as fast the bot's clock runs. */
   readonly speed?: number;
-  /** The folder for CPU profiles of the bot in `end-to-end`, and for its heap snapshots in the soak. */
+  /** The folder for CPU profiles of the bot in `end-to-end` and `apply`, and for its heap snapshots in the soak. */
   readonly profile?: string;
+  /** Of `apply`: the numbers of objects, the smallest first. */
+  readonly sizes?: readonly number[];
 }
 
 export interface Benchmark {
@@ -140,6 +142,11 @@ export const benchmarks: readonly Benchmark[] = [
     guards: ["output.added-memory"],
     summary: "the memory that a gigabyte of a command's output adds, through the real stream and the collector",
     load: async () => (await import("./output.ts")).measure,
+  },
+  {
+    name: "apply",
+    summary: "apply of 10, 100 and 1,000 objects against kubectl apply --server-side, and a vote meanwhile",
+    load: async () => (await import("./apply.ts")).measure,
   },
   {
     name: "logs",

@@ -120,3 +120,9 @@ test("a short soak and a profiled run save no results", () => {
   assert.deepEqual([keptIn("--soak"), keptIn("--soak", "15"), keptIn("--profile", "out")], ["soak.json", null, null]);
   assert.deepEqual([keptIn(), keptIn("--quick")], ["results.json", null]);
 });
+
+test("--sizes runs only apply, the smallest first, and saves no results", () => {
+  const { chosen, pace, keptIn } = parseBenchArgs(["--sizes", "100,10"]);
+  assert.deepEqual([chosen.map(({ name }) => name), pace.sizes, keptIn], [["apply"], [10, 100], null]);
+  assert.throws(() => parseBenchArgs(["--sizes", "10,many"]), /--sizes takes numbers from 1 to 1000, not 10,many/);
+});
