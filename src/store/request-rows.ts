@@ -2,6 +2,7 @@
 // These are plain SQL: every step of a request passes here, and compiling a query costs more than running it.
 import type { Transaction } from "./backend.ts";
 import { paddedList } from "./dialect.ts";
+import { hasVersions } from "./step-versions.ts";
 import type { RequestRow } from "./tables.ts";
 import type { Statement } from "./worker-messages.ts";
 
@@ -19,15 +20,22 @@ export const selectRequestRows = (places: string, more = ""): string =>
 /** Every step of a request also asks for the halt, so it is read in the same statement. */
 const withHalt = ", (SELECT value FROM settings WHERE name = 'halted') AS halted";
 
-export async function readRequestRow(transaction: Transaction, id: string): Promise<CachedRequestRow | null> {
-  if (transaction.rows.get("requests", id) === undefined) await readAhead(transaction, id);
+export async function readRequestRow(
+  transaction: Transaction,
+  id: string,
+  key: Uint8Array,
+): Promise<CachedRequestRow | null> {
+  if (transaction.rows.get("requests", id) === undefined) await readAhead(transaction, id, key);
   return transaction.rows.get("requests", id) as CachedRequestRow | null;
 }
 
 /** Transactions that find all their rows here make no round trip, so the last of many votes need not wait for each other one. */
-async function readAhead(transaction: Transaction, id: string): Promise<void> {
+async function readAhead(transaction: Transaction, id: string, key: Uint8Array): Promise<void> {
   const { rows } = transaction;
-  const expected = transaction.expectedReads().filter(({ request }) => rows.get("requests", request) === undefined);
+  // The steps of a large running request do not need its row.
+  const isUnread = (request: string): boolean =>
+    rows.get("requests", request) === undefined && !hasVersions(key, request);
+  const expected = transaction.expectedReads().filter(({ request }) => isUnread(request));
   const ids = [...new Set([id, ...expected.map(({ request }) => request)])].slice(0, maxReadAhead + 1);
   const deliveryKeys = expected.flatMap(({ deliveryKey }) => deliveryKey ?? []).slice(0, maxReadAhead + 1);
 
@@ -42,7 +50,7 @@ async function readAhead(transaction: Transaction, id: string): Promise<void> {
   if (first === undefined) return;
   const { halted = null } = first;
   rows.read("settings", "halted", halted === null ? null : { value: halted });
-  if (Number(first.marks) === 0) for (const key of deliveryKeys) rows.read("seen", key, null);
+  if (Number(first.marks) === 0) for (const mark of deliveryKeys) rows.read("seen", mark, null);
 }
 
 /** A repeated delivery is rare, so it is enough to know that none of the keys is marked. */

@@ -1,6 +1,6 @@
 // Stores requests: a JSON document per row, plus columns to search by.
 
-import { CompiledQuery, sql } from "kysely";
+import { sql } from "kysely";
 import { fullName } from "../core/kube/kube.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
 import { proposalsKey } from "../core/records/agent.ts";
@@ -10,34 +10,14 @@ import { openStates, type RequestState } from "../core/records/request-states.ts
 import { findStatementChange } from "../core/records/statement.ts";
 import { reachKey } from "../core/records/workload-history.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, paddedList, toStatement } from "./dialect.ts";
+import { type Database, toStatement } from "./dialect.ts";
 import type { StoreKeys } from "./encryption.ts";
-import type { ReadByKey } from "./gather-reads.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
-import { toRequest, toRequestColumns } from "./request-body.ts";
-import {
-  insertRequestRow,
-  type NextRequestRow,
-  readRequestRow,
-  selectRequestRows,
-  updateRequestRow,
-} from "./request-rows.ts";
-import type { RequestRow } from "./tables.ts";
-
-/** Each caller decodes its own row, so that a damaged request fails no other. */
-export function requestReader(database: Database, key: Uint8Array, byKey: ReadByKey): RequestReads["get"] {
-  const read = byKey(async (ids: readonly string[]) => {
-    const { places, params } = paddedList(ids);
-    const query = CompiledQuery.raw(selectRequestRows(places), [...params]);
-    const { rows } = await database.executeQuery<Pick<RequestRow, "id" | "body" | "secret">>(query);
-    return new Map(rows.map((row) => [row.id, row]));
-  });
-  return async (id) => {
-    // An id can come from an annotation. PostgreSQL refuses a NUL, which would fail the other reads of that query.
-    const row = id.includes("\0") ? null : await read(id);
-    return row === null ? null : toRequest(row, key);
-  };
-}
+import { decodeRows, readRequestIn } from "./read-request.ts";
+import { toRequestColumns } from "./request-body.ts";
+import { insertRequestRow, type NextRequestRow, readRequestRow, updateRequestRow } from "./request-rows.ts";
+import { appendStepRow, beginStepRows, deleteStepRows, readStampIn } from "./request-steps.ts";
+import { stampOf } from "./step-versions.ts";
 
 export function requestSearches(database: Database, key: Uint8Array): Omit<RequestReads, "get"> {
   return {
@@ -49,7 +29,8 @@ export function requestSearches(database: Database, key: Uint8Array): Omit<Reque
         .orderBy("id", "desc")
         .limit(filter.limit)
         .execute();
-      return rows.map((row) => toRequest(row, key));
+      const requests = await decodeRows(database, rows, key);
+      return requests.filter(({ state }) => filter.states?.includes(state) ?? true);
     },
     async count(filter) {
       const row = await matching(database, filter)
@@ -59,7 +40,7 @@ export function requestSearches(database: Database, key: Uint8Array): Omit<Reque
     },
     async unplaced({ after, limit }) {
       const rows = await withoutPostedCard(database, after).select(["id", "body", "secret"]).limit(limit).execute();
-      return rows.map((row) => toRequest(row, key));
+      return decodeRows(database, rows, key);
     },
   };
 }
@@ -90,11 +71,6 @@ function withoutPostedCard(database: Database, after: Pick<Request, "createdAt" 
   );
 }
 
-export async function readRequestIn(transaction: Transaction, id: string, key: Uint8Array): Promise<Request | null> {
-  const row = await readRequestRow(transaction, id);
-  return row === null ? null : toRequest({ id, body: row.body, secret: row.secret }, key);
-}
-
 export async function insertRequest(transaction: Transaction, request: Request, sealer: StoreKeys): Promise<void> {
   await insertRequestRow(transaction, toRow(request, sealer));
   indexObjects(transaction, request);
@@ -115,11 +91,20 @@ export async function replaceRequest(
   if (next.revision !== expectedRevision + 1) {
     throw new Error(`revision ${next.revision} of ${next.id} cannot follow ${expectedRevision}`);
   }
-  const stored = await readRequestRow(transaction, next.id);
-  if (stored?.revision !== expectedRevision) return false;
-  updateRequestRow(transaction, stored, toRow(next, sealer));
-  const isIndexed = before?.revision === expectedRevision && objectNames(before).join() === objectNames(next).join();
-  if (isIndexed) return true;
+  const current =
+    before?.revision === expectedRevision ? before : await readRequestIn(transaction, next.id, sealer.key);
+  if (current?.revision !== expectedRevision) return false;
+
+  // The transaction may have replaced the request since it read it.
+  const stamp = stampOf(current);
+  if (stamp !== undefined && stamp !== (await readStampIn(transaction, next.id))) return false;
+  if (stamp !== undefined && appendStepRow(transaction, current, next, sealer)) return true;
+  const stored = await readRequestRow(transaction, next.id, sealer.key);
+  if (stored === null || (stamp === undefined && stored.revision !== expectedRevision)) return false;
+
+  if (stamp !== undefined) deleteStepRows(transaction, next.id, sealer.key);
+  updateRequestRow(transaction, stored, toRow(beginStepRows(transaction, next, sealer), sealer));
+  if (current === before && objectNames(before).join() === objectNames(next).join()) return true;
   transaction.later({ sql: "DELETE FROM request_objects WHERE request_id = ?", params: [next.id] });
   indexObjects(transaction, next);
   return true;

@@ -62,4 +62,4 @@ export class TransactionRows {
   }
 }
 
-export type CachedTable = "requests" | "settings" | "digests" | "seen";
+export type CachedTable = "requests" | "request_steps" | "settings" | "digests" | "seen";

@@ -35,9 +35,10 @@ import { createOutboxStore, dropEdits, putMessages, sentReader } from "./outbox.
 import { outputOperations, outputReads } from "./outputs.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
+import { readRequestIn, requestReader } from "./read-request.ts";
 import { recordingOperations, recordingReads } from "./recordings.ts";
 import { refreshTokenOperations } from "./refresh-tokens.ts";
-import { insertRequest, readRequestIn, replaceRequest, requestReader, requestSearches } from "./requests.ts";
+import { insertRequest, replaceRequest, requestSearches } from "./requests.ts";
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
 import { rowOperations, rowReads } from "./rows.ts";
 import { runOperations, runReads, scheduleOperations, scheduleReads } from "./runs.ts";

@@ -3,6 +3,8 @@
 export interface Tables {
   readonly requests: RequestRow;
   readonly request_objects: { request_id: string; object: string };
+  /** `body` is what that revision changed, as JSON. `stamp` is random. */
+  readonly request_steps: { request: string; revision: number; stamp: string; body: string };
   readonly audit: AuditRow;
   /** One row: how many records the log holds and the hash of the newest. Every append compares and sets it. */
   readonly audit_head: { id: number; size: number; hash: string };

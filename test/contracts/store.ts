@@ -30,6 +30,7 @@ import { cachedRowRules } from "./cached-rows.ts";
 import { incidentRules } from "./incidents.ts";
 import { leftoverRules } from "./leftovers.ts";
 import { recordingRules } from "./recordings.ts";
+import { requestStepRules } from "./request-steps.ts";
 
 /** Opens an empty store that is closed and removed after the test. */
 export type OpenForTest = (t: TestContext, clock: ManualClock) => Promise<Store>;
@@ -43,6 +44,7 @@ export function storeContract(name: string, open: OpenForTest): void {
   const now = manualClock().now();
   leftoverRules(rule);
   cachedRowRules(rule);
+  requestStepRules(rule);
   incidentRules(rule);
   recordingRules(rule);
 

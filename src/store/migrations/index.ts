@@ -31,6 +31,7 @@ import { incidentKeys } from "./0027-incident-keys.ts";
 import { shells } from "./0028-shells.ts";
 import { appliedReleases } from "./0029-applied-releases.ts";
 import { encryptedPlans } from "./0030-encrypted-plans.ts";
+import { requestSteps } from "./0031-request-steps.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -63,4 +64,5 @@ export const migrations: readonly Migration[] = [
   shells,
   appliedReleases,
   encryptedPlans,
+  requestSteps,
 ];

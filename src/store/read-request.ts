@@ -1,0 +1,78 @@
+// Reads a request from its row, and from the rows of its steps if it has some.
+
+import { CompiledQuery } from "kysely";
+import type { RequestReads } from "../core/ports/store.ts";
+import type { Request } from "../core/records/request.ts";
+import type { Transaction } from "./backend.ts";
+import { type Database, paddedList } from "./dialect.ts";
+import type { ReadByKey } from "./gather-reads.ts";
+import { toRequest } from "./request-body.ts";
+import { readRequestRow, selectRequestRows } from "./request-rows.ts";
+import { addStepRows, type RowRequest, readStamp, readStampIn } from "./request-steps.ts";
+import { findVersion, hasVersions } from "./step-versions.ts";
+import type { RequestRow } from "./tables.ts";
+
+type Row = Pick<RequestRow, "id" | "body" | "secret">;
+
+/** Each further try needs another whole write between two queries. */
+const maxTries = 10;
+
+const missingSteps = (id: string): Error => new Error(`the stored steps of ${id} do not belong to its row`);
+
+/** Each caller decodes its own row, so that a damaged request fails no other. */
+export function requestReader(database: Database, key: Uint8Array, byKey: ReadByKey): RequestReads["get"] {
+  const read = byKey(async (ids: readonly string[]) => {
+    const rows = await selectRows(database, ids);
+    return new Map(rows.map((row) => [row.id, row]));
+  });
+  return async (id) => {
+    const cached = hasVersions(key, id) ? findVersion(key, id, await readStamp(database, id)) : undefined;
+    if (cached !== undefined) return cached;
+
+    // An id can come from an annotation. PostgreSQL refuses a NUL, which would fail the other reads of that query.
+    const row = id.includes("\0") ? null : await read(id);
+    return row === null ? null : decodeRow(database, row, key);
+  };
+}
+
+/** A request may be newer than its given row. */
+export async function decodeRows(database: Database, rows: readonly Row[], key: Uint8Array): Promise<Request[]> {
+  const requests: Request[] = [];
+  for (const row of rows) {
+    const request = await decodeRow(database, row, key);
+    if (request !== null) requests.push(request);
+  }
+  return requests;
+}
+
+/** Outside a transaction, the request may be written whole between the query for its row and that for its steps. */
+async function decodeRow(database: Database, first: Row, key: Uint8Array): Promise<Request | null> {
+  let row: Row | undefined = first;
+  for (let tries = 1; row !== undefined; tries += 1) {
+    const request = await addStepRows(database, toRequest(row, key), key);
+    if (request !== null) return request;
+    if (tries === maxTries) throw missingSteps(row.id);
+    [row] = await selectRows(database, [row.id]);
+  }
+  return null;
+}
+
+async function selectRows(database: Database, ids: readonly string[]): Promise<readonly Row[]> {
+  const { places, params } = paddedList(ids);
+  const { rows } = await database.executeQuery<Row>(CompiledQuery.raw(selectRequestRows(places), [...params]));
+  return rows;
+}
+
+export async function readRequestIn(transaction: Transaction, id: string, key: Uint8Array): Promise<Request | null> {
+  const cached = hasVersions(key, id) ? findVersion(key, id, await readStampIn(transaction, id)) : undefined;
+  if (cached !== undefined) return cached;
+
+  const row = await readRequestRow(transaction, id, key);
+  if (row === null) return null;
+  const stored: RowRequest = toRequest({ id, body: row.body, secret: row.secret }, key);
+  if (stored.hasStepRows !== true) return stored;
+
+  const request = await addStepRows(transaction.database, stored, key);
+  if (request === null) throw missingSteps(id);
+  return request;
+}

@@ -1,0 +1,66 @@
+// Tests what the steps of a large running request write into SQLite, and that another process reads them.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
+import { type TestContext, test } from "node:test";
+import { assertStored, largeId, recordStep, revise, startLarge } from "../contracts/request-steps.ts";
+import { temporaryDirectory, temporaryStore } from "./samples.ts";
+
+async function running(t: TestContext) {
+  const directory = temporaryDirectory(t);
+  const store = await temporaryStore(t, { directory });
+  await startLarge(store);
+  const database = new DatabaseSync(join(directory, "store.db"));
+  t.after(() => database.close());
+  return { directory, store, database, rows: (sql: string) => database.prepare(sql).all() };
+}
+
+test("a step writes a row that does not grow, and neither writes nor parses the plan", async (t) => {
+  const { store, rows } = await running(t);
+  const before = rows("SELECT * FROM requests");
+
+  const plans = new Set();
+  for (let index = 0; index < 30; index += 1)
+    plans.add((await store.transact((tx) => recordStep(tx, index, "written"))).plan);
+  plans.add((await store.requests.get(largeId))?.plan);
+
+  assert.equal(plans.size, 1);
+  assert.deepEqual(rows("SELECT * FROM requests"), before);
+  const sizes = rows("SELECT length(body) AS size FROM request_steps ORDER BY revision").map(({ size }) => size);
+  assert.equal(sizes.length, 31);
+  assert.equal(sizes[30], sizes[11]);
+});
+
+test("the next process finds every step, and the end leaves no row of them", async (t) => {
+  const { directory, store, rows } = await running(t);
+  await store.transact((tx) => recordStep(tx, 0, "written"));
+  const last = await store.transact((tx) => recordStep(tx, 1, "intended"));
+  await store.close();
+
+  const next = await temporaryStore(t, { directory });
+  await assertStored(next, last);
+  await next.transact((tx) => revise(tx, () => ({ state: "failed" })));
+  assert.deepEqual(rows("SELECT * FROM request_steps"), []);
+});
+
+test("a request whose steps are lost is not read as if it had written nothing", async (t) => {
+  const { store, database } = await running(t);
+  await store.transact((tx) => recordStep(tx, 0, "written"));
+  database.exec("DELETE FROM request_steps");
+
+  await assert.rejects(store.requests.get(largeId), /stored steps of r-0000001/);
+  await assert.rejects(
+    store.transact((tx) => tx.requests.get(largeId)),
+    /stored steps of r-0000001/,
+  );
+});
+
+test("what a plugin has learned in a step is not stored in the clear", async (t) => {
+  const { store, rows } = await running(t);
+  const { execution } = await store.transact((tx) => recordStep(tx, 0, "written"));
+  const steps = execution.steps.map((step) => ({ ...step, learned: { ticket: "hunter2" } }));
+  await store.transact((tx) => revise(tx, () => ({ execution: { ...execution, steps } })));
+
+  await assertStored(store, await store.transact((tx) => recordStep(tx, 1, "intended")));
+  assert.doesNotMatch(JSON.stringify([rows("SELECT * FROM request_steps"), rows("SELECT * FROM requests")]), /hunter2/);
+});
