@@ -1,5 +1,6 @@
 // Finds who uses a ConfigMap, a Secret, a claim or an account that comes, changes or goes.
 
+import { getOrCompute, memoizeWeak } from "../../core/async/memoize.ts";
 import { resourceName } from "../../core/kube/kube.ts";
 import { workloadResources } from "../affected/workloads.ts";
 import { changedKeys } from "../changed-keys.ts";
@@ -36,12 +37,17 @@ export async function checkUsers(around: Surroundings, write: Write): Promise<re
   return [...harms, ...affected, ...unlisted(write, gaps)];
 }
 
+type Users = { readonly users: readonly User[] } & Pick<Listing, "gaps">;
+
+/** A manifest may have hundreds of ConfigMaps in one namespace. */
+const usersByNamespace = memoizeWeak((_: Surroundings) => new Map<string, Promise<Users>>());
+
+function listUsers(around: Surroundings, scope: Scope): Promise<Users> {
+  return getOrCompute(usersByNamespace(around), `${scope.cluster} ${scope.namespace}`, () => readUsers(around, scope));
+}
+
 /** All that runs pods after the plan. A pod counts only if nothing else stands for it. */
-async function listUsers(
-  around: Surroundings,
-  scope: Scope,
-): Promise<{ users: readonly User[] } & Pick<Listing, "gaps">> {
-  const { cluster, namespace } = scope;
+async function readUsers(around: Surroundings, { cluster, namespace }: Scope): Promise<Users> {
   const { items, gaps } = await around.next({ cluster, namespace }, [...workloadResources, "jobs.batch", "pods"]);
   const byRef = new Map(items.map((found) => [found.live.ref, found]));
 

@@ -10,6 +10,7 @@ import type {
   V1SecretVolumeSource,
   V1VolumeMount,
 } from "@kubernetes/client-node";
+import { getOrCompute, memoizeWeak } from "../../core/async/memoize.ts";
 import { containerEntries } from "../../core/kube/containers.ts";
 import { at, type Kube, type KubeValue, listAt, textAt } from "../../core/kube/fields.ts";
 
@@ -34,8 +35,16 @@ export const sourceKind = (source: Kube<V1ConfigMap>): SourceKind =>
 export const readsKey = ({ keys, overridden = [] }: Use, key: string): boolean =>
   keys === null ? !overridden.includes(key) : keys.includes(key);
 
+/** Each ConfigMap of a manifest asks for the uses of each workload. */
+const usesOf = memoizeWeak((_podSpec: object) => new Map<SourceKind, readonly Use[]>());
+
 /** A volume that no container mounts does not count: the kubelet skips it. */
 export function findUses(podSpec: KubeValue<V1PodSpec> | undefined, kind: SourceKind = "ConfigMap"): readonly Use[] {
+  if (typeof podSpec !== "object" || podSpec === null) return [];
+  return getOrCompute(usesOf(podSpec), kind, () => readUses(podSpec, kind));
+}
+
+function readUses(podSpec: KubeValue<V1PodSpec>, kind: SourceKind): readonly Use[] {
   return containerEntries(podSpec, "init-first").flatMap(({ list, container }) => {
     // A sidecar keeps running, so it sees refreshed files.
     const runsOnce = list === "initContainers" && at(container, "restartPolicy") !== "Always";
