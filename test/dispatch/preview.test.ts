@@ -29,7 +29,7 @@ const clustersOf = (cluster: Partial<Cluster>) => ({ get: () => cluster }) as un
 
 async function previewed(
   answer: (call: number) => KubeObject | Refusal,
-  { isApproved = false, unstablePaths = [] as readonly string[] } = {},
+  { isApproved = false, unstablePaths = [] as readonly string[], more = {} } = {},
 ) {
   const calls: string[] = [];
   const clusters = clustersOf({
@@ -40,7 +40,7 @@ async function previewed(
     },
   });
   const config = { clusters: [{ name: change.object.cluster, unstablePaths }] } as never;
-  const planned = await previewAll({ config, clusters, isApproved }, [change]);
+  const planned = await previewAll({ config, clusters, isApproved, ...more }, [change]);
   return { calls, planned, says: isRefusal(planned) ? planned.message : "" };
 }
 
@@ -61,6 +61,22 @@ test("a value of the server's own gets a second dry run, and must be the same in
 test("a path that may differ is left out of the plan", async () => {
   const { planned } = await previewed(stamped, { unstablePaths: ["data.stamp"] });
   assert.deepEqual(planned, [{ ...change, after: asSent() }]);
+});
+
+const byVerb = (result: KubeObject, call = change.call) => ({ dryRuns: new Map([[call, result]]) });
+
+test("the verb's dry run of that very call is the first one, and an unstable value is still refused", async () => {
+  assert.deepEqual((await previewed(asSent, { more: byVerb(asSent()) })).calls, []);
+  assert.deepEqual((await previewed(asSent, { more: byVerb(asSent(), { ...change.call }) })).calls, ["dry run"]);
+  assert.match((await previewed(stamped, { more: byVerb(stamped(0)) })).says, /writes different values each time/);
+});
+
+test("after the approval, the verb's dry run needs no second one only if it has the approved result", async () => {
+  const approved = [{ ...change, after: asSent() }];
+  const again = (result: KubeObject) => previewed(stamped, { isApproved: true, more: { ...byVerb(result), approved } });
+
+  assert.deepEqual(await again(asSent()), { calls: [], planned: approved, says: "" });
+  assert.match((await again(stamped(0))).says, /writes different values each time/);
 });
 
 const forbidden = refuse("cluster-forbids", "Forbidden.", "");

@@ -50,8 +50,8 @@ function tracedCluster(cluster: Cluster, spans: Spans): Cluster {
   });
   return {
     ...cluster,
-    preview: (call) =>
-      spans.within({ name: "preview", request: null, about: attributes(call) }, () => cluster.preview(call)),
+    preview: (call, read) =>
+      spans.within({ name: "preview", request: null, about: attributes(call) }, () => cluster.preview(call, read)),
     write: (call, options) =>
       spans.within({ name: "write", request: null, about: attributes(call) }, () => cluster.write(call, options)),
     exec: (call) =>

@@ -169,8 +169,13 @@ export interface Cluster {
    */
   subscribe(resource: string, listener: ObjectListener, options: SubscribeOptions): Promise<void>;
 
-  /** Sends the call as a server-side dry run (dryRun=All, fieldValidation=Strict). Returns what would be stored, or a refusal. */
-  preview(call: Call): Promise<KubeObject | null | Refusal>;
+  /** Only during a planning: says that these objects will be read, so that a list can answer for many of them. */
+  readonly readAhead?: (objects: readonly Locator[]) => Promise<void>;
+  /**
+   * Sends the call as a server-side dry run (dryRun=All, fieldValidation=Strict). Returns what would be stored, or a refusal.
+   * `read` is the object as `read` has returned it. While that is current, an apply need not read it again.
+   */
+  preview(call: Call, read?: KubeObject): Promise<KubeObject | null | Refusal>;
   /**
    * Redacts a value for people. Values of the Secrets that this caller's view has read or sent become tags, and so do
    * copies of manifests that tools keep. Returns the same value if there is nothing to hide.

@@ -106,10 +106,11 @@ async function observeAndDecide(ports: Ports, { action, args, commandContext }: 
 
 async function planDirectly({ config }: PlanContext, ports: Ports, input: PlanInput): Promise<DryRunDraft | Refusal> {
   const { approved, person } = input.commandContext;
-  const decided = await observeAndDecide(ports, input);
-  if (isRefusal(decided)) return decided;
+  const observed = await observeAndDecide(ports, input);
+  if (isRefusal(observed)) return observed;
+  const { dryRuns, ...decided } = observed;
   const changes = await previewAll(
-    { config, clusters: ports.clusters, person, isApproved: approved !== undefined, approved },
+    { config, clusters: ports.clusters, person, isApproved: approved !== undefined, approved, dryRuns },
     decided.changes.map((change) => withApprovedBinding(change, approved)),
   );
   if (isRefusal(changes)) return changes;

@@ -2,6 +2,7 @@
 
 import { hiddenRefusal } from "../../changes/hidden-change.ts";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { sameJson } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
@@ -9,7 +10,7 @@ import type { Person } from "../../core/person.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isOfKind } from "../../core/records/applied-release.ts";
 import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
-import { type Change, objectChanges, type PlannedChange } from "../../core/records/plan.ts";
+import { type Change, type Draft, objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { withoutAllocated } from "../../kubernetes/allocated.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
@@ -26,7 +27,11 @@ interface PreviewContext extends Pick<Deps, "config"> {
   readonly isApproved: boolean;
   /** Those changes as they were stored. */
   readonly approved?: readonly Change[] | undefined;
+  /** The verb's own dry runs. Each takes the place of the first one here. */
+  readonly dryRuns?: Draft["dryRuns"];
 }
+
+type Answer = KubeObject | null | Refusal;
 
 /** Objects whose dry runs are made together. */
 const concurrency = 8;
@@ -48,7 +53,7 @@ export async function previewAll(
 function withRole(context: PreviewContext, { role }: ObjectChange): PreviewContext {
   const { clusters, person } = context;
   if (role === undefined || person === undefined) return context;
-  return { ...context, clusters: clusters.as({ kind: "person", person, role }) };
+  return { ...context, dryRuns: undefined, clusters: clusters.as({ kind: "person", person, role }) };
 }
 
 /** A dry run's answer has tags in place of a Secret's values, and so must this. */
@@ -61,16 +66,17 @@ function asInManifest({ clusters }: PreviewContext, change: ObjectChange): Previ
 }
 
 /**
- * A value that differs between two dry runs can't be promised. An approved change always gets both runs. Any other gets
- * the second only if the server may write values of its own.
+ * A value that differs between two dry runs can't be promised. An approved change always needs two that agree. Any other
+ * gets the second only if the server may write values of its own.
  */
 async function preview(context: PreviewContext, change: ObjectChange): Promise<PreviewedChange | Refusal> {
-  const { clusters, isApproved } = context;
+  const { clusters } = context;
   const cluster = clusters.get(change.object.cluster);
   if (cluster === null) return noSuchCluster(change.object.cluster);
   const allowed = clusterConfig(context, change.object.cluster)?.unstablePaths ?? [];
   const dryRun = () => cluster.preview(change.call);
-  const [first, concurrent] = await Promise.all([dryRun(), isApproved || allowed.length > 0 ? dryRun() : undefined]);
+  const own = context.dryRuns?.get(change.call);
+  const [first, concurrent] = await Promise.all([own ?? dryRun(), secondRun(context, change, { allowed, dryRun })]);
   // The dry run needs the same rights as the call. The review only says which one is missing, and who can give it.
   if (isRefusal(first)) return (first.code === "cluster-forbids" ? await cluster.mayWrite(change.call) : null) ?? first;
   if (isRefusal(concurrent)) return concurrent;
@@ -87,15 +93,37 @@ async function preview(context: PreviewContext, change: ObjectChange): Promise<P
   return { ...change, after: asApproved(context, change, steady), ...(await countKeptPods(clusters, change, first)) };
 }
 
+/** Returns undefined if it depends on the first result whether a second run is needed. */
+function secondRun(
+  context: PreviewContext,
+  change: ObjectChange,
+  { allowed, dryRun }: { readonly allowed: readonly string[]; readonly dryRun: () => Promise<Answer> },
+): Promise<Answer> | Answer | undefined {
+  if (allowed.length > 0) return dryRun();
+  if (!context.isApproved) return undefined;
+
+  // If the verb's dry run has the result that people approved, two runs agree already.
+  const own = context.dryRuns?.get(change.call);
+  const stored = own === undefined ? null : findApproved(context, change);
+  return own !== undefined && stored !== null && sameJson(plannedResult(change, own), stored) ? own : dryRun();
+}
+
+const approvedByPath = memoizeWeak((approved: readonly Change[]) => {
+  const changes: readonly (ObjectChange & Partial<PreviewedChange>)[] = objectChanges(approved);
+  return Map.groupBy(changes, ({ call }) => call.path);
+});
+
+const findApproved = ({ approved }: PreviewContext, { call }: ObjectChange): KubeObject | null =>
+  approved === undefined ? null : (approvedByPath(approved).get(call.path)?.[0]?.after ?? null);
+
 /** What the server allocates differs in the write, so it is neither shown nor part of the digest. */
 function plannedResult(change: ObjectChange, object: KubeObject): KubeObject {
   return mapAt(withoutAllocated(normalizeForChange(change, object), [change.call.body, change.before]));
 }
 
 /** A stored plan may hold the values that its dry run allocated. It keeps them, so that its digest and its votes stay. */
-function asApproved({ approved = [] }: PreviewContext, change: ObjectChange, after: KubeObject): KubeObject {
-  const changes: readonly (ObjectChange & Partial<PreviewedChange>)[] = objectChanges(approved);
-  const stored = changes.find(({ call }) => call.path === change.call.path)?.after ?? null;
+function asApproved(context: PreviewContext, change: ObjectChange, after: KubeObject): KubeObject {
+  const stored = findApproved(context, change);
   const isSame = stored !== null && sameJson(withoutAllocated(stored, [change.call.body, change.before]), after);
   return isSame ? stored : after;
 }

@@ -6,6 +6,7 @@ import { type Kind, type KubeObject, type Locator, pathOf } from "../../core/kub
 import type { Cluster, KubeList, ListQuery } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { listAhead } from "./list-ahead.ts";
 import { isOutdated, SeenObjects } from "./seen-objects.ts";
 
 /** Create one for each caller and planning. Code that needs fresh data reads through the original ports. */
@@ -40,18 +41,27 @@ export class ReadsOnce {
     return {
       ...cluster,
       read: (object) => this.read(cluster, object, name),
+      // A cache behind this one outlives it, so that one is filled.
+      readAhead: cluster.readAhead ?? ((objects) => this.#readAhead(name, cluster, objects)),
       readSub: async (object, sub) => this.#seen.note(await cluster.readSub(object, sub), object, sub),
       list: (query) =>
         isSecret(query.kind)
           ? cluster.list(query)
           : once(this.#lists, `${name} ${JSON.stringify(query)}`, () => this.#list(name, cluster, query)),
       preview: async (call) => {
-        const result = await this.#seen.preview(name, cluster, call);
+        const read = await this.#objects.get(`${name} ${call.path}`);
+        const result = await this.#seen.preview(name, cluster, call, read && !isRefusal(read) ? read : undefined);
         // The refusal may also come from a cache behind this one, such as a runbook's.
         if (isOutdated(result)) this.#clear();
         return result;
       },
     };
+  }
+
+  async #readAhead(name: string, cluster: Cluster, objects: readonly Locator[]): Promise<void> {
+    const unread = objects.filter((object) => !isSecret(object.kind) && !this.#objects.has(readKey(name, object)));
+    for (const [object, found] of await listAhead(cluster, unread))
+      await once(this.#objects, readKey(name, object), async () => this.#seen.note(found, object));
   }
 
   async #list(name: string, cluster: Cluster, query: ListQuery): Promise<KubeList | Refusal> {

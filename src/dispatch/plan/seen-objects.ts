@@ -32,10 +32,10 @@ export class SeenObjects {
    * A dry run starts from the object as it is by then, so another's write would look like a part of the change. It has
    * no version as a precondition: each new status is a new version, and a busy workload could never be planned.
    */
-  async preview(name: string, cluster: Cluster, call: Call): Promise<Answer> {
+  async preview(name: string, cluster: Cluster, call: Call, read?: KubeObject): Promise<Answer> {
     const key = `${name} ${call.path}`;
     const seen = this.#seen.get(key) ?? this.#seen.get(key.replace(/\/status$/, ""));
-    const result = await cluster.preview(call);
+    const result = await cluster.preview(call, read);
     if (seen === undefined || result === null || isRefusal(result)) return result;
     if (versionOf(result) === versionOf(seen.object)) return result;
     const now = await (seen.sub === undefined ? cluster.read(seen.ref) : cluster.readSub(seen.ref, seen.sub));

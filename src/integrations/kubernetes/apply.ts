@@ -14,6 +14,7 @@ import { buildMergePatch } from "../../kubernetes/merge-patch.ts";
 import { lastAppliedAnnotation, normalizeObject } from "../../kubernetes/normalise.ts";
 import { managedFieldsAfterTakeover } from "../../kubernetes/takeover.ts";
 import { annotationManager } from "../../kubernetes/writers.ts";
+import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { fieldConflicts, statusSentence, toRefusal, unreachable } from "./refusals.ts";
 import { type ApiRequest, parseClusterJson } from "./request.ts";
@@ -30,10 +31,15 @@ const dependsOnOwners: ReadonlySet<number> = new Set([200, 409, 422]);
  * A dry run can't see the takeover. So the bot works out which fields go, and dry-runs that result as a patch, for the
  * server's defaults, validation and admission. `request` is the dry run of the apply itself.
  */
-export async function previewApply(api: Api, call: Call, request: ApiRequest): Promise<Json | null | Refusal> {
+export async function previewApply(
+  api: Api,
+  call: Call,
+  request: ApiRequest,
+  read?: KubeObject,
+): Promise<Json | null | Refusal> {
   const first = await api.send(request);
   if (isRefusal(first)) return first;
-  const live = first.kind === "answer" && dependsOnOwners.has(first.status) ? await api.get(call.path) : null;
+  const live = first.kind === "answer" ? await readLive(api, call, first, read) : null;
   if (isRefusal(live)) return live;
   if (first.kind !== "answer" || !isJsonObject(live)) return api.bodyOf(first, call.path);
 
@@ -57,6 +63,17 @@ export async function previewApply(api: Api, call: Call, request: ApiRequest): P
     body: JSON.stringify(buildMergePatch(normalizeObject(live), normalizeObject(desired))),
   });
   return api.bodyOf(patched, call.path);
+}
+
+/** Returns the object that a dry run started from, or null if the takeover can't change its answer. */
+async function readLive(api: Api, call: Call, answer: Answer, read?: KubeObject): Promise<Json | null | Refusal> {
+  if (!dependsOnOwners.has(answer.status)) return null;
+
+  // A Secret that was read has tags in place of its values.
+  const result = answer.status === 200 && read?.kind !== "Secret" ? api.bodyOf(answer, call.path) : null;
+  const version = isRefusal(result) ? undefined : mapAt(result, "metadata").resourceVersion;
+  const isCurrent = read !== undefined && version !== undefined && version === mapAt(read, "metadata").resourceVersion;
+  return isCurrent ? read : api.get(call.path);
 }
 
 export type TakenOver = { readonly fresh: KubeObject | null } | { readonly ended: WriteOutcome };

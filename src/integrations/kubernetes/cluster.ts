@@ -213,9 +213,9 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     mayDo: (subject, access) => canI(api, { uid: null, extra: {}, ...subject }, access),
     tokenFor: (request) => requestToken(writer, parts.endpoint, request),
     mayWrite: (call) => checkWriteAccess(writer, call),
-    preview: async (call) => {
+    preview: async (call, read) => {
       known.learn(call.body);
-      return hideSecretsInOutcome(known, await preview(writer, call, shown));
+      return hideSecretsInOutcome(known, await preview(writer, call, shown, read));
     },
     write: async (call, options) => {
       known.learn(call.body);

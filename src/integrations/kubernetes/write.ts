@@ -20,7 +20,12 @@ export type MaskSecrets = (object: KubeObject) => KubeObject;
  * Runs the call as a server-side dry run, which changes nothing and is safe to repeat. Returns null for a deletion that
  * would succeed, and for an eviction that would succeed now or later.
  */
-export async function preview(api: Api, call: Call, maskSecrets: MaskSecrets): Promise<KubeObject | null | Refusal> {
+export async function preview(
+  api: Api,
+  call: Call,
+  maskSecrets: MaskSecrets,
+  read?: KubeObject,
+): Promise<KubeObject | null | Refusal> {
   const strict: Readonly<Record<string, string>> = call.method === "DELETE" ? {} : { fieldValidation: "Strict" };
   const request: ApiRequest = {
     method: call.method,
@@ -30,7 +35,7 @@ export async function preview(api: Api, call: Call, maskSecrets: MaskSecrets): P
     body: canonicalJson(call.method === "DELETE" ? dryDeletion(call) : call.body),
     deadlineMs: api.timing.callMs,
   };
-  const body = isApplied(call) ? await previewApply(api, call, request) : await dryRun(api, call, request);
+  const body = isApplied(call) ? await previewApply(api, call, request, read) : await dryRun(api, call, request);
   if (isRefusal(body)) return body;
   return call.method === "DELETE" || !isJsonObject(body) ? null : maskSecrets(body);
 }

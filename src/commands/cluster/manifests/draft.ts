@@ -58,6 +58,7 @@ export function draftApply(facts: ApplyFacts): Draft {
     ...verification,
     title: applyTitle(changed, deleted, applied),
     changes,
+    dryRuns: new Map(changed.flatMap(({ dryRun }) => (dryRun === undefined ? [] : [dryRun]))),
     goals: [...verification.goals, ...gone],
     undo,
     applied: { ...applied, hasUndo },

@@ -1,6 +1,6 @@
 // Types for what a plan does about one object of a manifest.
 
-import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
+import type { Call, KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Person } from "../../../core/person.ts";
 import type { AppliedReleases } from "../../../core/ports/applied-releases.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -20,6 +20,8 @@ export interface Entry {
   readonly replaced?: KubeObject;
   /** Present where the manifest was dry-run as an apply. */
   readonly prepared?: PreparedDocument;
+  /** The call that was dry-run, and its result. */
+  readonly dryRun?: readonly [Call, KubeObject];
   /** The keys of the objects that must be written before it can be dry-run. */
   readonly needs?: readonly string[];
   /** What its release remembers of it. */
@@ -41,7 +43,10 @@ export interface EntryContext {
 
 export function toEntry(prepared: PreparedDocument): Entry {
   const { ref, live, after, unchanged } = prepared;
-  return { ref, live, after, prepared, changes: unchanged ? [] : [applyChange(prepared)] };
+  if (unchanged) return { ref, live, after, prepared, changes: [] };
+
+  const change = applyChange(prepared);
+  return { ref, live, after, prepared, changes: [change], ...(after && { dryRun: [change.call, after] }) };
 }
 
 export const unchangedEntry = (ref: ObjectRef, live: KubeObject | null): Entry => ({

@@ -105,6 +105,8 @@ async function planFile(ports: ApplyPorts, args: ApplyArgs, context: ManifestCon
   const clusterUid = await cluster.identity();
   if (isRefusal(clusterUid)) return clusterUid;
 
+  await cluster.readAhead?.(objects.map(({ place }) => place));
+
   const keys = objects.map(({ place }) => memberKey(place));
   const known = new Map((await ports.appliedReleases.find(clusterUid, keys)).map((member) => [member.key, member]));
   const created = (stopped?.writes ?? []).filter(({ operation }) => operation === "create");

@@ -3,7 +3,7 @@
 import type { Digest } from "../../json/digest.ts";
 import type { Json, JsonObject } from "../../json/json.ts";
 import type { Access, ClusterNames } from "../../kube/access.ts";
-import type { ObjectRef } from "../../kube/kube.ts";
+import type { Call, KubeObject, ObjectRef } from "../../kube/kube.ts";
 import type { Affects } from "../../policy/affected.ts";
 import type { AffectedWorkload, Assignment } from "../../policy/edited.ts";
 import type { StepQuestion } from "../../policy/policy.ts";
@@ -174,6 +174,8 @@ export interface Draft {
   readonly applied?: PlannedRelease;
   /** The users of these are restarted too. A finished plan does not keep the list. */
   readonly unusedConfig?: readonly UnusedConfig[];
+  /** The results of the dry runs that the verb has made itself, by the very calls of its changes. A plan does not keep them. */
+  readonly dryRuns?: ReadonlyMap<Call, KubeObject>;
   /** A planned start, in ms. A request that is approved earlier waits until then. If it is absent, it starts at once. */
   readonly notBefore?: number;
   /** Temporary access that somebody gains. The beneficiary can never approve it. Absent: none. */
@@ -250,7 +252,7 @@ export interface PlannedService {
 }
 
 /** A draft whose changes were dry-run. */
-export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
+export interface Plan extends Omit<Draft, "changes" | "restores" | "dryRuns">, Restoration {
   readonly verb: string;
   /** The version of the verb's meaning. A new version voids old approvals. */
   readonly schema: number;
