@@ -126,6 +126,8 @@ export interface ChangeStep<C extends PlannedChange> {
   readonly known?: StepRecord | undefined;
   /** An earlier call has left no trace, and nothing keeps it from still arriving. */
   readonly mayArrive?: boolean;
+  /** The call of `known` was sent before this time. Absent: it may have been sent just now. */
+  readonly sentBefore?: number;
 }
 
 export interface PlanStep<C extends PlannedChange = PlannedChange> extends ChangeStep<C> {

@@ -24,10 +24,10 @@ export async function syncAppliedRelease(tx: Tx, before: Request, request: Reque
   if (applied === undefined || request.execution === null) return;
   if (before.execution === null) return recordStart(tx, request, applied);
 
-  const step = request.execution.steps.at(-1);
-  const earlier = before.execution.steps.at(-1);
-  const isNew = step !== undefined && (step.index !== earlier?.index || step.state !== earlier.state);
-  if (isNew) await recordStep(tx, request, step);
+  const earlier = new Map(before.execution.steps.map(({ index, state }) => [index, state]));
+  const steps = request.execution.steps.filter(({ index, state }) => earlier.get(index) !== state);
+  const members = steps.flatMap((step) => memberAfter(request, step) ?? []);
+  if (members.length > 0) await tx.appliedReleases.putMembers(applied.clusterUid, members);
 
   if (request.state === "done") await recordSucceededJobs(tx, request, () => true);
   else if (isOver(request) && isPartlyWritten(request)) await keepManifest(tx, request);
@@ -51,17 +51,17 @@ async function recordStart(tx: Tx, request: Request, applied: PlannedRelease): P
 }
 
 /** An object joins with the intent to write it. A deleted one stays until the next apply finds it gone. */
-async function recordStep(tx: Tx, { plan }: Request, step: StepRecord): Promise<void> {
+function memberAfter({ plan }: Request, step: StepRecord): Member | null {
   const change = plan.changes[step.index];
-  if (plan.applied === undefined || change?.kind !== "object" || change.operation === "delete") return;
+  if (plan.applied === undefined || change?.kind !== "object" || change.operation === "delete") return null;
   const key = memberKey(change.object);
   const planned = plan.applied.members.find((member) => member.key === key);
-  if (planned === undefined) return;
+  if (planned === undefined) return null;
 
   const member = { ...planned, uid: step.createdId ?? planned.uid };
   // The digest of a Secret that can't be read is the only sign that a lost call has landed.
   const isDigestTrue = member.kind === "Secret" && step.state !== "refused" && step.state !== "not-started";
-  await tx.appliedReleases.putMembers(plan.applied.clusterUid, [isDigestTrue ? member : withoutDigest(member)]);
+  return isDigestTrue ? member : withoutDigest(member);
 }
 
 const withoutDigest = ({ digest: _, ...member }: Member): Member => member;

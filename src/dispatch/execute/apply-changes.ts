@@ -1,24 +1,24 @@
-// Applies the changes of a claimed request in order. It can resume, and skips what is already done.
+// Applies the changes of a claimed request in order, those of a large release in batches. It can resume, and skips what is already done.
 // The intent is not stored with the claim, because a crash before any call would then leave a write to look up.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { waitsBefore } from "../../core/records/applied-progress.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { ApplyOutcome, ExecutionContext, PlanStep, StepOutcome } from "../handling.ts";
 import { offerChange } from "../hooks.ts";
 import { applyEffectChange } from "./apply-effect.ts";
 import { applyObjectChange } from "./apply-object.ts";
-import { awaitChangeBefore } from "./await-change.ts";
+import { findBatch } from "./batch/find.ts";
+import { sendBatch } from "./batch/send.ts";
+import { markInterrupted, settleBeforeStop } from "./batch/under-way.ts";
+import { findReasonToStop } from "./before-step.ts";
 import type { MaySend } from "./context.ts";
-import { heldBy } from "./hold.ts";
 import { previewWaiting } from "./preview-waiting.ts";
-import { formatStopped, formatWrittenCount } from "./record-result.ts";
 import { setSetting } from "./set-setting.ts";
 import type { MustLeave } from "./shutdown.ts";
-import { isOutage } from "./transient.ts";
+import { findStep, lostOrHalted } from "./step.ts";
 
 interface ApplyInput {
   readonly holder: Holder;
@@ -29,77 +29,101 @@ interface ApplyInput {
   readonly awaited?: number;
 }
 
+interface Run extends ApplyInput {
+  /** The calls that were under way together, in the last batch or before a crash, were sent before this time. */
+  sentBefore: number;
+}
+
+interface BatchSent {
+  readonly kind: "batch-sent";
+  readonly request: Request;
+}
+
 export async function applyChanges(
   execution: ExecutionContext,
   request: Request,
   input: ApplyInput,
 ): Promise<ApplyOutcome> {
-  const mustWait = (index: number): boolean => index !== input.awaited && waitsBefore(request.plan, index);
+  const { holder } = input;
+  const marked = await markInterrupted(execution, request, holder);
+  if (isRefusal(marked)) return lostOrHalted(marked);
+
+  const run: Run = { ...input, sentBefore: execution.deps.clock.now() };
+  const outcome = findEarlierFailure(marked) ?? (await applyRest(execution, marked, run));
+  if (outcome.kind !== "stopped") return outcome;
+  return settleBeforeStop(execution, marked, { holder, stopped: outcome, sentBefore: run.sentBefore });
+}
+
+/** A step that failed before an interruption still fails after it, and nothing before it is sent any more. */
+function findEarlierFailure({ execution }: Request): ApplyOutcome | null {
+  const failed = execution?.steps.find(({ state }) => state === "changed" || state === "refused");
+  return failed === undefined ? null : { kind: "stopped", outcome: "failed", message: failed.says };
+}
+
+async function applyRest(execution: ExecutionContext, request: Request, run: Run): Promise<ApplyOutcome> {
+  const mustWait = (index: number): boolean => index !== run.awaited && waitsBefore(request.plan, index);
+  const end = request.plan.changes.length;
   let current = request;
 
-  for (const index of request.plan.changes.keys()) {
-    const known = current.execution?.steps.find((step) => step.index === index);
-    if (isDone(known)) continue;
+  for (let index = 0; index < end; ) {
+    const known = findStep(current, index);
     if (known === undefined && mustWait(index)) return { kind: "waits", request: current, index };
 
-    const done = await takeStep(execution, current, { ...input, index, known });
-    if (done.kind !== "stepped") return done;
-    current = done.request;
-  }
+    const done = isDone(known) ? null : await takeStep(execution, current, { run, index, known });
+    if (done !== null && done.kind !== "stepped" && done.kind !== "batch-sent") return done;
+    current = done?.request ?? current;
 
-  const end = request.plan.changes.length;
+    // A batch may leave any of its changes to be tried again, also its first.
+    if (done?.kind !== "batch-sent") index += 1;
+  }
   return mustWait(end) ? { kind: "waits", request: current, index: end } : { kind: "all-written", request: current };
 }
 
 async function takeStep(
   execution: ExecutionContext,
   stored: Request,
-  input: ApplyInput & Pick<PlanStep, "index" | "known">,
-): Promise<StepOutcome | ApplyOutcome> {
-  const { index, known, holder, maySend, mustLeave } = input;
-  const previewed = await previewWaiting(execution, stored, input);
+  { run, index, known }: { readonly run: Run } & Pick<PlanStep, "index" | "known">,
+): Promise<StepOutcome | ApplyOutcome | BatchSent> {
+  const { holder, maySend, mustLeave, sentBefore } = run;
+  const previewed = await previewWaiting(execution, stored, { index, holder, mustLeave });
   if (previewed.kind !== "stepped") return previewed;
 
   const { request } = previewed;
   const change = request.plan.changes[index];
   if (change === undefined) throw new Error(`${request.id} has no change ${index + 1}`);
 
-  const sent = known?.state === "not-started" ? undefined : known;
-  const step: PlanStep = { index, change, holder, known: sent, maySend, mustLeave };
-  const stop = await findReasonToStop(execution, request, { ...input, change });
-  return stop ?? (await offerChange(execution, request, step)) ?? applyChange(execution, request, step);
+  const stop = await findReasonToStop(execution, request, { ...run, index, known, change });
+  if (stop !== null) return stop;
+
+  const step = { index, holder, maySend, mustLeave };
+  const [first, ...others] = findBatch(request, index).map((one, at) => ({ ...step, change: one, index: index + at }));
+  if (first !== undefined && others.length > 0)
+    return applyBatch(execution, request, { run, batch: [first, ...others] });
+
+  const alone: PlanStep = { ...step, change, sentBefore, known: known?.state === "not-started" ? undefined : known };
+  return (await offerChange(execution, request, alone)) ?? applyChange(execution, request, alone);
+}
+
+async function applyBatch(
+  execution: ExecutionContext,
+  request: Request,
+  {
+    run,
+    batch,
+  }: { readonly run: Run; readonly batch: readonly [PlanStep<PreviewedChange>, ...PlanStep<PreviewedChange>[]] },
+): Promise<StepOutcome | BatchSent> {
+  for (const step of batch) {
+    const stop = await offerChange(execution, request, step);
+    if (stop !== null) return stop;
+  }
+
+  const sent = await sendBatch(withChangeRole(execution, batch[0].change), request, batch);
+  run.sentBefore = execution.deps.clock.now();
+  return sent.kind === "stepped" ? { kind: "batch-sent", request: sent.request } : sent;
 }
 
 const isDone = (known: StepRecord | undefined): boolean =>
   known?.state === "written" || known?.state === "found-done" || known?.state === "proposed";
-
-/** Returns null if the change may be applied. Before its first attempt, this waits for the change before it. */
-async function findReasonToStop(
-  execution: ExecutionContext,
-  request: Request,
-  { index, change, known, holder, maySend, mustLeave, isJustClaimed }: PlanStep & ApplyInput,
-): Promise<ApplyOutcome | null> {
-  // A step that failed before an interruption still fails after it.
-  if (known?.state === "changed" || known?.state === "refused")
-    return { kind: "stopped", outcome: "failed", message: known.says };
-  if (mustLeave()) return { kind: "left" };
-  if (known !== undefined && known.state !== "not-started") return null;
-
-  const awaited = known ? null : await awaitChangeBefore(execution, request, { index, holder, mustLeave });
-  if (awaited?.kind === "stopped") return { ...awaited, message: `${formatWrittenCount(request)} ${awaited.message}` };
-  if (awaited !== null) return awaited;
-
-  // The claim has just read halts and freezes, and `send` reads them again right before its call.
-  const isChecked = isJustClaimed === true && index === 0 && change.kind === "object";
-  // After the Job or the container that runs a command, its effect sends nothing and only waits for the result.
-  const isStarted = index > 0 && isPodCommand(change);
-  if (isChecked || isStarted) return null;
-
-  const refusal = await maySend(request);
-  if (refusal === null) return null;
-  if (isOutage(refusal) && change.kind === "object") return heldBy(refusal);
-  return { kind: "stopped", outcome: "failed", message: formatStopped(request, refusal) };
-}
 
 async function applyChange(execution: ExecutionContext, request: Request, task: PlanStep): Promise<StepOutcome> {
   const { change, ...rest } = task;

@@ -14,7 +14,7 @@ import type { ChangeStep, EarlyOutcome, ExecutionContext, ExecutionDeps } from "
 import { leaseMs, type MaySend, writeDeadlineMs } from "./context.ts";
 import { openEffect } from "./effects.ts";
 import { checkNotStopped } from "./may-write.ts";
-import { leaveUnsent, lostOrHalted, recordChangeStep } from "./step.ts";
+import { findStep, leaveUnsent, lostOrHalted, recordChangeStep } from "./step.ts";
 import { transition } from "./transition.ts";
 
 type StepDone = { readonly kind: "stepped"; readonly request: Request } | EarlyOutcome;
@@ -203,9 +203,6 @@ function unknownOutcome(change: EffectChange, why: string): EarlyOutcome {
 }
 
 const changeName = (change: EffectChange): string => effectView(change).name;
-
-const findStep = ({ execution }: Request, index: number): StepRecord | undefined =>
-  execution?.steps.findLast((step) => step.index === index);
 
 function answeredOutcome(step: StepRecord | undefined): GoalOutcome {
   if (step?.state !== "written") return { kind: "aborted", message: "no answer was recorded" };

@@ -12,7 +12,7 @@ import { handleRefusal, recordResult } from "./record-result.ts";
 import { replanChange } from "./replan-change.ts";
 import { isRetriedAtOnce, throttleRetriesFor } from "./retry-throttled.ts";
 import { type SendResult, send } from "./send-change.ts";
-import { lostOrHalted, recordChangeStep, recordUnsent } from "./step.ts";
+import { findStep, lostOrHalted, recordChangeStep, recordUnsent } from "./step.ts";
 import { isOutage } from "./transient.ts";
 import { resolveUnknownOutcome } from "./unknown-outcome.ts";
 
@@ -125,8 +125,9 @@ async function afterLostAnswer(attempt: Attempt, says: string): Promise<AttemptO
   const marked = await recordChangeStep(execution, request, task, { state: "unknown", says });
   if (isRefusal(marked)) return lostOrHalted(marked);
 
-  const known = marked.execution?.steps.find((step) => step.index === task.index);
-  const next: Attempt = { ...attempt, number: attempt.number + 1, task: { ...task, known } };
+  const known = findStep(marked, task.index);
+  const sentBefore = execution.deps.clock.now();
+  const next: Attempt = { ...attempt, number: attempt.number + 1, task: { ...task, known, sentBefore } };
   return { kind: "again", next: task.known === undefined ? next : { ...next, fault: { kind: "held", message: says } } };
 }
 

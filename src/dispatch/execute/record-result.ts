@@ -9,63 +9,42 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionContext, StepOutcome } from "../handling.ts";
 import { finishChange, needsFinishing } from "./finish-change.ts";
 import { unknownOutcome } from "./in-doubt.ts";
-import { createdUid, lostOrHalted, recordChangeStep, recordUnsent } from "./step.ts";
+import { createdUid, lostOrHalted, recordChangeStep, recordUnsent, type StepFacts } from "./step.ts";
 import { eventsAfterLastWrite } from "./verify.ts";
 import { formatChangedPaths, type WriteResult } from "./write-change.ts";
 
 type Task = ChangeStep<PreviewedChange>;
-type Result<Kind extends WriteResult["kind"]> = Extract<WriteResult, { readonly kind: Kind }>;
+type Landed = Extract<WriteResult, { readonly kind: "gone" | "written" | "changed" }>;
 
-export function recordResult(
+export async function recordResult(
   execution: ExecutionContext,
   request: Request,
   task: Task,
-  result: Result<"gone" | "written" | "changed">,
+  result: Landed,
 ): Promise<StepOutcome> {
-  switch (result.kind) {
-    case "gone":
-      return recordGone(execution, request, task);
-    case "written":
-      return recordWritten(execution, request, task, result);
-    case "changed":
-      return recordChanged(execution, request, task, result);
-  }
+  const facts = landedStep(request, task, result);
+  const isUnfinished = needsFinishing(task.change, result);
+  const isAtEnd = task.index === request.plan.changes.length - 1 && task.change.isAwaited !== true;
+  const isLast = result.kind === "written" && isAtEnd && !isUnfinished;
+
+  const followedBy = isLast ? eventsAfterLastWrite(task.holder) : [];
+  const recorded = await recordChangeStep(execution, request, { ...task, followedBy }, facts);
+  if (isRefusal(recorded)) return lostOrHalted(recorded);
+  if (result.kind === "changed") return { kind: "stopped", outcome: "failed", message: facts.says };
+
+  if (isUnfinished) await finishChange(execution, request, task);
+  return { kind: "stepped", request: recorded };
 }
 
-async function recordGone(execution: ExecutionContext, request: Request, task: Task): Promise<StepOutcome> {
-  const says = `The ${task.change.object.kind.singular} has gone by itself.`;
-  const step = await recordChangeStep(execution, request, task, { state: "found-done", says });
-  return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
-}
+export function landedStep(request: Request, task: Task, result: Landed): StepFacts {
+  const { change } = task;
+  if (result.kind === "gone")
+    return { state: "found-done", says: `The ${change.object.kind.singular} has gone by itself.` };
 
-async function recordWritten(
-  execution: ExecutionContext,
-  request: Request,
-  task: Task,
-  { resourceVersion, auditId, stamps, uid }: Result<"written">,
-): Promise<StepOutcome> {
-  const says = isEviction(task.change.call) ? "Evicted." : writtenAsApproved;
-  const isAtEnd = task.index === request.plan.changes.length - 1;
-  const isLast = isAtEnd && !needsFinishing(task.change) && task.change.isAwaited !== true;
-  const ending = { ...task, followedBy: isLast ? eventsAfterLastWrite(task.holder) : [] };
-  const record = { state: "written", says, resourceVersion, auditId, stamps } as const;
-  const step = await recordChangeStep(execution, request, ending, { ...record, ...createdUid(request, task, uid) });
-  if (isRefusal(step)) return lostOrHalted(step);
-
-  await finishChange(execution, request, task);
-  return { kind: "stepped", request: step };
-}
-
-async function recordChanged(
-  execution: ExecutionContext,
-  request: Request,
-  task: Task,
-  { paths, resourceVersion, auditId, stamps, uid }: Result<"changed">,
-): Promise<StepOutcome> {
-  const message = formatChangedPaths(task.change, paths);
-  const record = { state: "changed", says: message, resourceVersion, auditId, stamps } as const;
-  const step = await recordChangeStep(execution, request, task, { ...record, ...createdUid(request, task, uid) });
-  return isRefusal(step) ? lostOrHalted(step) : { kind: "stopped", outcome: "failed", message };
+  const { resourceVersion, auditId, stamps, uid } = result;
+  const stored = { resourceVersion, auditId, stamps, ...createdUid(request, task, uid) };
+  if (result.kind === "changed") return { state: "changed", says: formatChangedPaths(change, result.paths), ...stored };
+  return { state: "written", says: isEviction(change.call) ? "Evicted." : writtenAsApproved, ...stored };
 }
 
 export async function handleRefusal(
@@ -78,12 +57,12 @@ export async function handleRefusal(
 
   const step = await recordChangeStep(execution, request, task, { state: "refused", says: message });
   if (isRefusal(step)) return lostOrHalted(step);
-  const others = request.plan.changes.length > 1 ? ` ${formatWrittenCount(step)}` : "";
-  return {
-    kind: "stopped",
-    outcome: "failed",
-    message: `Stopped at ${fullName(displayedObject(task.change))}: ${message}${others}`,
-  };
+  return { kind: "stopped", outcome: "failed", message: formatRefused(step, task, message) };
+}
+
+export function formatRefused(request: Request, { change }: Task, message: string): string {
+  const others = request.plan.changes.length > 1 ? ` ${formatWrittenCount(request)}` : "";
+  return `Stopped at ${fullName(displayedObject(change))}: ${message}${others}`;
 }
 
 /** That the second call was stopped says nothing about the first. */

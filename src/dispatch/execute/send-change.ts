@@ -1,17 +1,19 @@
 // Records the intent to write one object, and then sends its call once.
 
+import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { displayedPath } from "../../changes/hidden-change.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../cluster-config.ts";
+import type { Deps } from "../deps.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { checkNotStopped } from "./may-write.ts";
 import { formatStopped, stopInDoubt } from "./record-result.ts";
-import { leaveUnsent, lostOrHalted, recordChangeStep } from "./step.ts";
+import { leaveUnsent, lostOrHalted, recordChangeStep, type StepFacts } from "./step.ts";
 import { transition } from "./transition.ts";
-import { type WriteResult, writeChange } from "./write-change.ts";
+import { type WriteInput, type WriteResult, writeChange } from "./write-change.ts";
 
 export type SendResult = Exclude<WriteResult, { kind: "late" | "forbidden" }>;
 
@@ -27,10 +29,7 @@ export async function send(
   const { holder, change } = task;
   const heartbeat = { kind: "heartbeat", ...holder, leaseMs } as const;
   const renewing = { ...task, followedBy: [heartbeat] };
-  const intended = await recordChangeStep(execution, request, renewing, {
-    state: "intended",
-    says: `${change.call.method} ${displayedPath(change)}`,
-  });
+  const intended = await recordChangeStep(execution, request, renewing, intendedStep(change));
   if (isRefusal(intended) && intended.code === "halted") return stopBeforeSend(execution, request, task, intended);
 
   const isRepeated = isRefusal(intended) && intended.code === "already-so";
@@ -41,29 +40,48 @@ export async function send(
   if (cluster === null)
     return { kind: "stopped", outcome: "failed", message: `Cluster ${change.object.cluster} is no longer configured.` };
 
-  let leaseUntil = held.execution?.leaseUntil ?? 0;
-  const fitsInLease = (): boolean => deps.clock.now() + writeDeadlineMs <= leaseUntil;
-  const unstablePaths = clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [];
-  const result = await writeChange({
-    cluster,
-    change,
-    requestId: request.id,
-    deadlineMs: writeDeadlineMs,
-    unstablePaths,
-    mayBeGone: change.operation === "delete" && (request.invocation.args.others ?? request.plan.applied) !== undefined,
-    checkBeforeSend: async () => {
-      // A slow read need not cost the lease.
-      const renewed = fitsInLease() ? null : await transition(deps, request.id, heartbeat);
-      if (renewed !== null && !isRefusal(renewed)) leaseUntil = renewed.execution?.leaseUntil ?? 0;
-
-      const refusal = await checkNotStopped(deps, held);
-      return refusal ?? (fitsInLease() ? null : "late");
-    },
-  });
+  const checkBeforeSend = createLastCheck(deps, held, holder);
+  const result = await writeChange({ ...writeSettings(deps, request, change), cluster, checkBeforeSend });
 
   if (result.kind === "late") return leaveUnsent(execution, held, task);
   if (result.kind === "forbidden") return stopBeforeSend(execution, held, task, result.refusal);
   return { kind: "sent", request: held, result };
+}
+
+export const intendedStep = (change: PreviewedChange): StepFacts => ({
+  state: "intended",
+  says: `${change.call.method} ${displayedPath(change)}`,
+});
+
+export function writeSettings(
+  deps: Deps,
+  { id, invocation, plan }: Request,
+  change: PreviewedChange,
+): Omit<WriteInput, "cluster" | "checkBeforeSend"> {
+  return {
+    change,
+    requestId: id,
+    deadlineMs: writeDeadlineMs,
+    unstablePaths: clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [],
+    mayBeGone: change.operation === "delete" && (invocation.args.others ?? plan.applied) !== undefined,
+  };
+}
+
+/** Returns the check right before a call: nothing is halted or frozen, and the call ends within the lease. */
+export function createLastCheck(deps: Deps, request: Request, holder: Holder): WriteInput["checkBeforeSend"] {
+  let leaseUntil = request.execution?.leaseUntil ?? 0;
+  const fitsInLease = (): boolean => deps.clock.now() + writeDeadlineMs <= leaseUntil;
+
+  return async () => {
+    // A slow read need not cost the lease.
+    const renewed = fitsInLease()
+      ? null
+      : await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs });
+    if (renewed !== null && !isRefusal(renewed)) leaseUntil = renewed.execution?.leaseUntil ?? 0;
+
+    const refusal = await checkNotStopped(deps, request);
+    return refusal ?? (fitsInLease() ? null : "late");
+  };
 }
 
 /** The call has become forbidden. If its intent is recorded, this records that it was not sent. */

@@ -8,24 +8,36 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionDeps } from "../handling.ts";
 import { transition } from "./transition.ts";
 
+/** What happened to a change. The rest of its record follows from the change. */
+export type StepFacts = Pick<StepRecord, "state" | "says"> & Partial<StepRecord>;
+
+type Task = Pick<ChangeStep<PlannedChange>, "index" | "holder" | "change">;
+
+export function stepEvent({ index, holder, change }: Task, facts: StepFacts): ExecutorEvent {
+  const step: StepRecord = { index, object: changeView(change).name, resourceVersion: null, auditId: null, ...facts };
+  return { kind: "step-recorded", ...holder, step };
+}
+
 export async function recordChangeStep(
   execution: ExecutionDeps,
   request: Request,
-  task: Pick<ChangeStep<PlannedChange>, "index" | "holder" | "change"> & {
-    readonly followedBy?: readonly ExecutorEvent[];
-  },
-  step: Pick<StepRecord, "state" | "says"> & Partial<StepRecord>,
+  task: Task & { readonly followedBy?: readonly ExecutorEvent[] },
+  facts: StepFacts,
 ): Promise<Request | Refusal> {
-  const record: StepRecord = {
-    index: task.index,
-    object: changeView(task.change).name,
-    resourceVersion: null,
-    auditId: null,
-    ...step,
-  };
-  const { holder, followedBy = [] } = task;
-  return transition(execution.deps, request.id, { kind: "step-recorded", ...holder, step: record }, { followedBy });
+  return transition(execution.deps, request.id, stepEvent(task, facts), { followedBy: task.followedBy ?? [] });
 }
+
+/** Stores the events in one transaction. */
+export async function recordTogether(
+  { deps }: ExecutionDeps,
+  request: Request,
+  [first, ...followedBy]: readonly ExecutorEvent[],
+): Promise<Request | Refusal> {
+  return first === undefined ? request : transition(deps, request.id, first, { followedBy });
+}
+
+export const findStep = ({ execution }: Request, index: number): StepRecord | undefined =>
+  execution?.steps.findLast((step) => step.index === index);
 
 /** Records that the last intent led to no call, so that nobody needs to look the change up. */
 export async function recordUnsent(
@@ -45,9 +57,12 @@ export async function leaveUnsent(
   request: Request,
   task: ChangeStep<PlannedChange>,
 ): Promise<EarlyOutcome> {
-  await recordUnsent(execution, request, task, "The bot was too slow to send it in time.");
-  return { kind: "lost", message: "the lease ran out before the call was sent" };
+  await recordUnsent(execution, request, task, tooSlow);
+  return leaseRanOut;
 }
+
+export const tooSlow = "The bot was too slow to send it in time.";
+export const leaseRanOut: EarlyOutcome = { kind: "lost", message: "the lease ran out before the call was sent" };
 
 /** A release knows its members by their uids. */
 export function createdUid(

@@ -16,7 +16,7 @@ import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { finishChange } from "./finish-change.ts";
 import { type Held, heldBy, heldByThrottling } from "./hold.ts";
 import { unknownOutcome } from "./in-doubt.ts";
-import { createdUid, lostOrHalted, recordChangeStep } from "./step.ts";
+import { createdUid, lostOrHalted, recordChangeStep, type StepFacts } from "./step.ts";
 import { isOutage } from "./transient.ts";
 import { transition } from "./transition.ts";
 import { formatChangedPaths, mayBeOverwritten, pathsChangedSince, readFresh, showsDone } from "./write-change.ts";
@@ -37,6 +37,11 @@ const fenceAttempts = 3;
 const readAttempts = 5;
 const readAgainMs = 2_000;
 
+export const interruptedStep: StepFacts = {
+  state: "unknown",
+  says: "Interrupted. Checking what was done, and making sure that no late call changes anything.",
+};
+
 export async function resolveUnknownOutcome(
   execution: ExecutionContext,
   request: Request,
@@ -46,10 +51,7 @@ export async function resolveUnknownOutcome(
   const cluster = execution.clusters.get(change.object.cluster);
   if (cluster === null) return unknownOutcome(change, request, "its cluster is no longer configured");
 
-  const marked = await recordChangeStep(execution, request, task, {
-    state: "unknown",
-    says: "Interrupted. Checking what was done, and making sure that no late call changes anything.",
-  });
+  const marked = await recordChangeStep(execution, request, task, interruptedStep);
   if (isRefusal(marked) && marked.code !== "already-so") return lostOrHalted(marked);
 
   for (let attempt = 1; attempt <= fenceAttempts; attempt += 1) {
@@ -122,7 +124,9 @@ async function waitOut(execution: ExecutionContext, request: Request, task: Look
   const { change, cluster, holder } = task;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: settleMs + leaseMs });
   if (isRefusal(alive)) return lostOrHalted(alive);
-  await deps.clock.wait(settleMs);
+  // Calls that were under way together are waited for once.
+  const waitedMs = Math.max(0, deps.clock.now() - (task.sentBefore ?? Infinity));
+  if (waitedMs < settleMs) await deps.clock.wait(settleMs - waitedMs);
 
   const after = await readFresh(cluster, change);
   if (isRefusal(after)) return afterFailedRead(change, request, after);

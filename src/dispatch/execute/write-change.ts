@@ -16,7 +16,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { withoutAllocated } from "../../kubernetes/allocated.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { withoutLastOperation } from "../../kubernetes/gitops/operation.ts";
-import { normalizeForChange } from "../../kubernetes/normalise.ts";
+import { lastAppliedAnnotation, normalizeForChange } from "../../kubernetes/normalise.ts";
 import { returnedStamps } from "../../kubernetes/write-stamps.ts";
 
 /** What the API server's answer says about a write that it stored. */
@@ -25,6 +25,7 @@ interface Stored {
   readonly resourceVersion: string;
   readonly auditId: string | null;
   readonly stamps: readonly string[];
+  readonly hasLastApplied: boolean;
 }
 
 export type WriteResult =
@@ -89,7 +90,8 @@ async function readAndWrite(input: WriteInput): Promise<WriteResult> {
   const stamps = [...returnedStamps(outcome.stored ?? {})];
   if (outcome.takeoverVersion !== undefined) stamps.push(outcome.takeoverVersion);
   const uid = textAt(outcome.stored ?? undefined, "metadata", "uid");
-  const stored = { uid, resourceVersion, auditId: outcome.auditId, stamps };
+  const hasLastApplied = lastAppliedAnnotation in mapAt(outcome.stored ?? undefined, "metadata", "annotations");
+  const stored = { uid, resourceVersion, auditId: outcome.auditId, stamps, hasLastApplied };
   return paths.length === 0 ? { kind: "written", ...stored } : { kind: "changed", paths, ...stored };
 }
 

@@ -1,4 +1,5 @@
 // Wraps the calls of a change, so that none reaches a cluster other than the accepted one.
+import { batchByTurn } from "../../core/async/batch.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Http } from "./api.ts";
@@ -23,15 +24,22 @@ export interface IdentityGuard {
  * any time. Reads, dry runs and reviews use the last result.
  */
 export function createIdentityGuard(identity: Identity, clock: Clock): IdentityGuard {
-  let confirmedAt = Number.NEGATIVE_INFINITY;
+  // Each caller of `confirm` gets one write. Those who ask at the same time share the call to the cluster.
+  const confirmed = { at: 0, writes: 0 };
+  const refreshTogether = batchByTurn(async () => {
+    const uid = await identity.refresh();
+    confirmed.at = clock.now();
+    confirmed.writes = 0;
+    return uid;
+  });
   const checkLastAnswer = async (): Promise<NoAnswer | null> => {
     const uid = await identity.uid();
     return isRefusal(uid) && uid.code !== "cluster-forbids" ? notSent(uid) : null;
   };
   const write = async <T>(send: (request: ApiRequest) => Promise<T>, request: ApiRequest): Promise<T | NoAnswer> => {
     const askedAt = clock.now();
-    const isConfirmed = Math.abs(askedAt - confirmedAt) <= confirmedForMs;
-    confirmedAt = Number.NEGATIVE_INFINITY;
+    const isConfirmed = confirmed.writes > 0 && Math.abs(askedAt - confirmed.at) <= confirmedForMs;
+    confirmed.writes = isConfirmed ? confirmed.writes - 1 : 0;
     const uid = await (isConfirmed ? identity.uid() : identity.refresh({ deadlineMs: request.deadlineMs / 2 }));
     if (isRefusal(uid)) return notSent(uid);
     const waitedMs = clock.now() - askedAt;
@@ -42,9 +50,10 @@ export function createIdentityGuard(identity: Identity, clock: Clock): IdentityG
   };
   return {
     async confirm() {
-      const uid = await identity.refresh();
-      confirmedAt = isRefusal(uid) ? Number.NEGATIVE_INFINITY : clock.now();
-      return isRefusal(uid) ? uid : null;
+      const uid = await refreshTogether("uid");
+      if (isRefusal(uid)) return uid;
+      confirmed.writes += 1;
+      return null;
     },
     wrap: (http) => ({
       open: async (request) => (await checkLastAnswer()) ?? http.open(request),

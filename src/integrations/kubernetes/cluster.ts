@@ -39,6 +39,7 @@ import { visibleChanges as changesSeenBy } from "./recent/visibility.ts";
 import { Reviews } from "./reviews.ts";
 import type { ReaderAccess } from "./secret-reader/access.ts";
 import { secretReaderUse, withSecretReader } from "./secret-reader/cluster.ts";
+import { shareLists } from "./shared-lists.ts";
 import { SharedReads } from "./shared-reads.ts";
 import { specsBeforeEvents } from "./specs-before-events.ts";
 import { requestToken } from "./token.ts";
@@ -171,6 +172,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
         searchPath: parts.searchPath ?? "",
       });
     };
+  const findInList = shareLists(writer);
   const isPlainPerson = caller.kind === "person" && caller.role === null;
   const cluster: Cluster = {
     info,
@@ -235,7 +237,7 @@ function clusterFor(shared: SharedState, caller: Caller): Cluster {
     follow: async (goal, signal, progress, onObject) => {
       const seen = (object: KubeObject) => onObject?.(shown({ apiVersion: apiVersionOf(goal.object.kind), ...object }));
       const backOff = new BackOff(api.timing, parts.random);
-      return await watchGoal({ api: writer, clock, backOff, signal, progress, seen }, goal).finally(() => {
+      return await watchGoal({ api: writer, clock, backOff, signal, progress, seen, findInList }, goal).finally(() => {
         shared.reads.forget();
         shared.cache.forgetOverviews();
       });

@@ -14,6 +14,7 @@ import type { Api } from "./api.ts";
 import type { BackOff } from "./back-off.ts";
 import { statusSentence } from "./refusals.ts";
 import { retryAfterMs } from "./retry-after.ts";
+import type { FindInList } from "./shared-lists.ts";
 import { type WatchEnd, watchOnce } from "./watch.ts";
 
 /** The state of the goal for the current object. `outcome` is null while the goal is pending. */
@@ -26,6 +27,7 @@ export interface WatchGoalParts {
   readonly signal: AbortSignal;
   readonly progress: (step: Progress) => void;
   readonly seen?: (object: JsonObject) => void;
+  readonly findInList?: FindInList;
 }
 
 /** After a return to an earlier ReplicaSet, the controller keeps the bad one's time-out until it has removed a pod. */
@@ -59,6 +61,10 @@ async function watchUntilOutcome(parts: WatchGoalParts, goal: WatchedGoal): Prom
     last.says = progress.message;
     return outcome;
   };
+
+  const shared = await followFromSharedList(parts, goal, evaluateAndReport);
+  if (shared !== null) return shared;
+
   while (!parts.signal.aborted) {
     const request = { method: "GET", path, query, deadlineMs: parts.api.timing.callMs, signal: parts.signal } as const;
     const answer = await parts.api.send(request);
@@ -87,6 +93,19 @@ async function watchUntilOutcome(parts: WatchGoalParts, goal: WatchedGoal): Prom
     await parts.clock.wait(parts.backOff.next(waitMs), parts.signal);
   }
   return goal.kind === "status" && last.says !== "" ? { kind: "aborted", message: last.says } : resultUnknown;
+}
+
+/** Returns null if the object was in no such list, or its watch ended before the result. */
+async function followFromSharedList(
+  parts: WatchGoalParts,
+  goal: WatchedGoal,
+  evaluateAndReport: (object: JsonObject | null) => GoalOutcome | null,
+): Promise<GoalOutcome | null> {
+  const listed = parts.signal.aborted ? null : await parts.findInList?.(goal.object);
+  if (!listed) return null;
+
+  const outcome = evaluateAndReport({ ...listed.object, kind: goal.object.kind.kind });
+  return outcome ?? (await watchFromVersion(parts, goal, listed.resourceVersion, evaluateAndReport)).outcome;
 }
 
 const resultUnknown: GoalOutcome = { kind: "aborted", message: "The watch ended before the result was known." };

@@ -2,7 +2,7 @@
 
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { Locator } from "../../../core/kube/kube.ts";
-import { isOfKind } from "../../../core/records/applied-release.ts";
+import { lateRank, rankOfKind } from "../../../core/records/write-order.ts";
 
 export type Hook =
   | { readonly kind: "before" | "beside" | "after"; readonly weight: number }
@@ -34,21 +34,7 @@ export function readHook(content: JsonObject, step: "install" | "upgrade"): Hook
   return { kind: "left-out", events };
 }
 
-/** What pods need in order to start, each before what refers to it. */
-const earlyKinds: readonly (readonly string[])[] = [
-  ["namespaces", "customresourcedefinitions.apiextensions.k8s.io"],
-  [
-    ...["resourcequotas", "limitranges", "priorityclasses.scheduling.k8s.io", "storageclasses.storage.k8s.io"],
-    ...["serviceaccounts", "roles.rbac.authorization.k8s.io", "clusterroles.rbac.authorization.k8s.io"],
-  ],
-  [
-    ...["rolebindings.rbac.authorization.k8s.io", "clusterrolebindings.rbac.authorization.k8s.io"],
-    ...["secrets", "configmaps", "persistentvolumes", "networkpolicies.networking.k8s.io"],
-  ],
-  ["persistentvolumeclaims", "services"],
-];
-
-const hookStages = { before: earlyKinds.length, beside: earlyKinds.length + 1, after: earlyKinds.length + 2 } as const;
+const hookStages = { before: lateRank, beside: lateRank + 1, after: lateRank + 2 } as const;
 
 interface Ordered {
   readonly ref: Pick<Locator, "kind">;
@@ -57,7 +43,7 @@ interface Ordered {
 
 /** The hook annotation of an account or of configuration moves nothing: they come before all hooks anyway. */
 export function stageOf({ ref, hook }: Ordered): "early" | "before" | "beside" | "after" {
-  if (earlyKinds.some((kinds) => isOfKind(ref, ...kinds))) return "early";
+  if (rankOfKind(ref) < lateRank) return "early";
   return hook?.kind === "before" || hook?.kind === "after" ? hook.kind : "beside";
 }
 
@@ -65,7 +51,7 @@ export function stageOf({ ref, hook }: Ordered): "early" | "before" | "beside" |
 export function inWriteOrder<T extends Ordered>(objects: readonly T[]): readonly T[] {
   const rank = (object: T): number => {
     const stage = stageOf(object);
-    return stage === "early" ? earlyKinds.findIndex((kinds) => isOfKind(object.ref, ...kinds)) : hookStages[stage];
+    return stage === "early" ? rankOfKind(object.ref) : hookStages[stage];
   };
   const weight = ({ hook }: T): number => (hook?.kind === "before" || hook?.kind === "after" ? hook.weight : 0);
   return objects.toSorted((a, b) => rank(a) - rank(b) || weight(a) - weight(b));
