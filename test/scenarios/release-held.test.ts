@@ -1,6 +1,6 @@
 // Tests a release that meets a fault of its cluster: what its card says, and what ends the wait.
 import assert from "node:assert/strict";
-import { afterEach, test } from "node:test";
+import { test } from "node:test";
 import type { Fault } from "../../demo/cluster/faults.ts";
 import { hasEnded, job } from "../support/applied.ts";
 import { startReleaseEnv } from "../support/applied-releases.ts";
@@ -12,13 +12,13 @@ import { ben } from "../support/test-env.ts";
 
 const env = await startReleaseEnv();
 const { cluster, testEnv } = env;
-afterEach(() => cluster.clearFaults());
 
 const three = (name: string) => ["a", "b", "c"].map((letter) => configMap(`${name}-${letter}`, { value: "1" }));
 const stored = (name: string) => ["a", "b", "c"].filter((letter) => env.get("ConfigMap", `${name}-${letter}`));
 
 /** The first object is written, and each write of the second meets the fault. */
 async function held(name: string, fault: Fault = webhookTimeout) {
+  cluster.clearFaults();
   const card = await env.request(three(name));
   cluster.failNext({ method: "PATCH", path: new RegExp(`${name}-b$`), isDryRun: false }, { ...fault, times: Infinity });
   await approve(testEnv, ben, card);

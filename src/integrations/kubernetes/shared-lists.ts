@@ -6,7 +6,7 @@ import { collectionPath, type ObjectRef, resourceName } from "../../core/kube/ku
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 
-export interface Listed {
+interface Listed {
   readonly object: JsonObject;
   /** The list's, from which a watch misses nothing. */
   readonly resourceVersion: string;
