@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { type Json, textAt } from "../../src/core/json/json.ts";
 import { approve, cardOf, messageText, oneApproval, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { errorsOf } from "../support/scenario-steps.ts";
+import { errorsOf, faultOnce, isWriteTo } from "../support/scenario-steps.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { ana, ben, slackViolationsOf, writesOf } from "../support/test-env.ts";
 
@@ -109,10 +109,7 @@ test("a document that fails in the middle is told object by object", async () =>
     testEnv,
     requestIn(await submit("apply", names.map((name) => settings(name, "x")).join("---\n"))),
   );
-  const path = /configmaps\/middle-b$/;
-  // Planned once more before it is written: three dry runs, and then the write, which the cluster refuses.
-  testEnv.cluster.failNext({ method: "PATCH", path }, { slowMs: 1, times: 3 });
-  testEnv.cluster.failNext({ method: "PATCH", path }, { status: 403 });
+  faultOnce(testEnv.cluster, isWriteTo("middle-b"), { status: 403 });
   await approve(testEnv, ben, card);
   const told = await waitForCardText(testEnv, card, /failed/);
   assert.match(
@@ -127,10 +124,7 @@ test("a cluster without room is waited for: several objects do not stop half-way
   const names = ["room-a", "room-b"];
   const text = names.map((name) => settings(name, "x")).join("---\n");
   const card = await cardOf(testEnv, requestIn(await submit("apply", text)));
-  const path = /configmaps\/room-b$/;
-  // Planned once more before it is written, by three dry runs.
-  testEnv.cluster.failNext({ method: "PATCH", path }, { slowMs: 1, times: 3 });
-  testEnv.cluster.failNext({ method: "PATCH", path }, { status: 429, retryAfter: 6 });
+  faultOnce(testEnv.cluster, isWriteTo("room-b"), { status: 429, retryAfter: 6 });
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /is done and verified/);
   assert.notEqual(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "room-b" }), undefined);
