@@ -8,7 +8,7 @@ import { type Database, paddedList } from "./dialect.ts";
 import type { ReadByKey } from "./gather-reads.ts";
 import { toRequest } from "./request-body.ts";
 import { readRequestRow, selectRequestRows } from "./request-rows.ts";
-import { addStepRows, type RowRequest, readStamp, readStampIn } from "./request-steps.ts";
+import { addStepRows, type RowRequest, readFromVersion, readStampIn } from "./request-steps.ts";
 import { findVersion, hasVersions } from "./step-versions.ts";
 import type { RequestRow } from "./tables.ts";
 
@@ -26,8 +26,8 @@ export function requestReader(database: Database, key: Uint8Array, byKey: ReadBy
     return new Map(rows.map((row) => [row.id, row]));
   });
   return async (id) => {
-    const cached = hasVersions(key, id) ? findVersion(key, id, await readStamp(database, id)) : undefined;
-    if (cached !== undefined) return cached;
+    const cached = hasVersions(key, id) ? await readFromVersion(database, id, key) : null;
+    if (cached !== null) return cached;
 
     // An id can come from an annotation. PostgreSQL refuses a NUL, which would fail the other reads of that query.
     const row = id.includes("\0") ? null : await read(id);
@@ -39,7 +39,8 @@ export function requestReader(database: Database, key: Uint8Array, byKey: ReadBy
 export async function decodeRows(database: Database, rows: readonly Row[], key: Uint8Array): Promise<Request[]> {
   const requests: Request[] = [];
   for (const row of rows) {
-    const request = await decodeRow(database, row, key);
+    const cached = hasVersions(key, row.id) ? await readFromVersion(database, row.id, key) : null;
+    const request = cached ?? (await decodeRow(database, row, key));
     if (request !== null) requests.push(request);
   }
   return requests;

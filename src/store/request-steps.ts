@@ -6,7 +6,7 @@ import type { Transaction } from "./backend.ts";
 import type { Database } from "./dialect.ts";
 import type { Encryptor } from "./encryption.ts";
 import { findStepChange, type StepChange, toStepChange, withStepChanges } from "./step-change.ts";
-import { forgetVersions, rememberVersion } from "./step-versions.ts";
+import { findVersion, forgetVersions, hasVersions, rememberVersion } from "./step-versions.ts";
 
 /** A request as its own row has it. */
 export type RowRequest = Request & { readonly hasStepRows?: true };
@@ -18,7 +18,7 @@ export type RowRequest = Request & { readonly hasStepRows?: true };
 export async function addStepRows(database: Database, stored: RowRequest, key: Uint8Array): Promise<Request | null> {
   if (stored.hasStepRows !== true) return stored;
   const { hasStepRows: _, ...request } = stored;
-  const rows = await stepRowsOf(database, request.id).select(["stamp", "body"]).orderBy("revision").execute();
+  const rows = await readStepRows(database, request.id);
 
   const changes = rows.map(({ body }) => JSON.parse(body) as StepChange);
   const last = rows.at(-1);
@@ -26,9 +26,27 @@ export async function addStepRows(database: Database, stored: RowRequest, key: U
   return rememberVersion(key, last.stamp, withStepChanges(request, changes));
 }
 
+/** Adds the steps that another replica has recorded to a cached version. Returns null if the request's row must be read. */
+export async function readFromVersion(database: Database, id: string, key: Uint8Array): Promise<Request | null> {
+  const present = findVersion(key, id, await readStamp(database, id));
+  if (present !== undefined || !hasVersions(key, id)) return present ?? null;
+
+  const rows = await readStepRows(database, id);
+  const known = rows.findLastIndex(({ stamp }) => findVersion(key, id, stamp) !== undefined);
+  const [earlier, last] = [rows[known], rows.at(-1)];
+  const version = earlier && findVersion(key, id, earlier.stamp);
+  if (version === undefined || last === undefined) return null;
+
+  const changes = rows.slice(known + 1).map(({ body }) => JSON.parse(body) as StepChange);
+  return rememberVersion(key, last.stamp, withStepChanges(version, changes));
+}
+
 const stepRowsOf = (database: Database, id: string) => database.selectFrom("request_steps").where("request", "=", id);
 
-export async function readStamp(database: Database, id: string): Promise<string | null> {
+const readStepRows = (database: Database, id: string) =>
+  stepRowsOf(database, id).select(["stamp", "body"]).orderBy("revision").execute();
+
+async function readStamp(database: Database, id: string): Promise<string | null> {
   const row = await stepRowsOf(database, id).select("stamp").orderBy("revision", "desc").limit(1).executeTakeFirst();
   return row?.stamp ?? null;
 }

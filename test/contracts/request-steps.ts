@@ -8,10 +8,10 @@ type Rule = (text: string, check: (store: Store) => Promise<void>) => void;
 
 export const { id: largeId } = sampleRequest();
 
-/** Stores a request of 30 changes, and claims it. */
-export async function startLarge(store: Store): Promise<Request> {
+/** Stores a request of many changes, and claims it. */
+export async function startLarge(store: Store, changes = 30): Promise<Request> {
   const small = sampleRequest({ state: "approved" });
-  const plan = { ...small.plan, changes: Array.from({ length: 30 }, () => small.plan.changes).flat() };
+  const plan = { ...small.plan, changes: Array.from({ length: changes }, () => small.plan.changes).flat() };
   await store.transact((tx) => tx.requests.insert({ ...small, plan }));
   const execution = { runner: "a", fence: 1, leaseUntil: 0, startedAt: 0, steps: [] };
   return store.transact((tx) => revise(tx, () => ({ state: "executing", execution })));

@@ -3,13 +3,16 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { assertStored, largeId, recordStep, revise, startLarge } from "../contracts/request-steps.ts";
 import { temporaryDirectory, temporaryStore } from "./samples.ts";
 
-async function running(t: TestContext) {
+async function running(t: TestContext, changes = 30) {
   const directory = temporaryDirectory(t);
   const store = await temporaryStore(t, { directory });
-  await startLarge(store);
+  await startLarge(store, changes);
   const database = new DatabaseSync(join(directory, "store.db"));
   t.after(() => database.close());
   return { directory, store, database, rows: (sql: string) => database.prepare(sql).all() };
@@ -63,4 +66,49 @@ test("what a plugin has learned in a step is not stored in the clear", async (t)
 
   await assertStored(store, await store.transact((tx) => recordStep(tx, 1, "intended")));
   assert.doesNotMatch(JSON.stringify([rows("SELECT * FROM request_steps"), rows("SELECT * FROM requests")]), /hunter2/);
+});
+
+/** Too many for the cache of small requests. */
+const manyChanges = 200;
+
+test("a reader adds the steps of another replica to the one plan that it has parsed", async (t) => {
+  const { store, database } = await running(t, manyChanges);
+  const first = await store.requests.get(largeId);
+  const { steps: _, ...execution } = first.execution;
+  const insert = database.prepare("INSERT INTO request_steps (request, revision, stamp, body) VALUES (?, ?, ?, ?)");
+
+  for (let index = 0; index < 40; index += 1) {
+    const revision = first.revision + index + 1;
+    const change = { revision, says: "", execution, stepCount: index + 1, steps: [[index, { index }]] };
+    insert.run(largeId, revision, `other-${index}`, JSON.stringify(change));
+    if (index % 3 === 1) continue;
+
+    const [found] = index % 3 === 0 ? [await store.requests.get(largeId)] : await store.requests.list({ limit: 1 });
+    assert.ok(found.plan === first.plan);
+    assert.equal(found.revision, revision);
+    assert.deepEqual(
+      found.execution.steps,
+      Array.from({ length: index + 1 }, (_, at) => ({ index: at })),
+    );
+  }
+});
+
+test("no decrypted plan stays in memory for a request that this process no longer handles", async (t) => {
+  const { store } = await running(t, manyChanges);
+  setFlagsFromString("--expose-gc");
+  const reads = [
+    async () => (await store.requests.list({ limit: 1 }))[0],
+    () => store.requests.get(largeId),
+    () => store.transact((tx) => recordStep(tx, 0, "written")),
+  ];
+
+  for (const read of reads) {
+    const plan = await read().then((request) => new WeakRef(request.plan));
+    // The store may still hold the result of its last transaction.
+    await store.transact((tx) => tx.settings.get("halted"));
+    await setImmediate();
+    // A plain collection may only finish one that began while the plan was in use.
+    runInNewContext("gc")({ type: "major", execution: "sync", flavor: "last-resort" });
+    assert.ok(plan.deref() === undefined, String(read));
+  }
 });
