@@ -27,6 +27,8 @@ export interface OutboxMessage {
   readonly routine?: boolean;
   /** A routine update is also held until the one before it is this old. */
   readonly intervalMs?: number;
+  /** Any number of updates may follow, so what does not fit goes into no file. The last version must not have this. */
+  readonly isRunning?: true;
   /** If it can't be posted, those who approved its request get it too, besides the requester. */
   readonly notifyApprovers?: true;
 }

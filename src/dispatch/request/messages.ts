@@ -148,6 +148,7 @@ function card(request: Request, message: OutboxMessage["message"]): OutboxMessag
     message,
     request: request.id,
     lane: "card",
+    ...(request.execution !== null && !isOver(request) && { isRunning: true }),
   };
 }
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { startLocalSlack } from "../../../demo/slack/start.ts";
-import { message } from "../../../src/core/messages/message.ts";
+import { message, type Piece } from "../../../src/core/messages/message.ts";
 import type { OutboxReads } from "../../../src/core/ports/store.ts";
 import type { OutboxMessage } from "../../../src/core/records/outbox.ts";
 import { openSlackSession } from "../../../src/integrations/slack/connect.ts";
@@ -157,4 +157,27 @@ test("a card with an interval gets no routine update sooner, but its end at once
   assert.deepEqual([await roundIn(2_999), await roundIn(1), shown()], [0, 1, ["10 written"]]);
   await put(large("done", false));
   assert.deepEqual([await roundIn(0), shown()], [1, ["done"]]);
+});
+
+test("a running card that is too long adds no file to its thread, and its end adds a present one", async (t) => {
+  const { put, roundIn, slack } = await bench(t);
+  const files = () => slack.messages(channelId).flatMap(({ files }) => files);
+  const show = async (parts: readonly Piece[], more: Partial<OutboxMessage> = {}) => {
+    await put({ ...card("long"), message: message("long", parts), ...more });
+    assert.equal(await roundIn(0), 1);
+  };
+  const lines = (state: string) => Array.from({ length: 1_000 }, (_, index) => `Object ${index} of many ${state}.`);
+  const statements = (state: string) => lines(state).map((line): Piece => ({ kind: "text", icon: "ok", text: [line] }));
+
+  for (const parts of [statements("runs"), [{ kind: "code", text: lines("waits").join("\n") } as const]]) {
+    await show(parts, { isRunning: true });
+    assert.match(JSON.stringify(slack.messages(channelId)), /The rest is left out while this runs\./);
+  }
+  assert.deepEqual(files(), []);
+
+  await show(statements("is done"));
+  assert.deepEqual(
+    files().map((file) => String(slack.file(file)?.content).trim()),
+    [lines("is done").join("\n")],
+  );
 });

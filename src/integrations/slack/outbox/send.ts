@@ -9,7 +9,7 @@ import { toFailure } from "../failure.ts";
 import { withNames } from "../names.ts";
 import { messageArguments } from "../post.ts";
 import { checkBlocks } from "../render/check.ts";
-import { type Fitted, fit, messageBudget, privateBudget } from "../render/fit.ts";
+import { type Fitted, fit, messageBudget, privateBudget, type RenderBudget } from "../render/fit.ts";
 import { sanitizeMessage } from "../sanitize.ts";
 import type { Attempt } from "./attempt.ts";
 import type { OutgoingMessage } from "./batch.ts";
@@ -67,7 +67,7 @@ async function sendOnce(context: SendContext, outgoing: OutgoingMessage, history
   const { naming } = context.reached;
   const isRecord = row.lane === "audit" || channelId === naming.quietChannel;
   const message = await withNames(outgoing.message, naming, isRecord ? "everybody" : "marked");
-  const fitted = fitForSending(messageWithPrefix(message, prefix), row.to.ephemeralTo === undefined);
+  const fitted = fitForSending(messageWithPrefix(message, prefix), budgetOf(row));
   if (row.to.ephemeralTo !== undefined) return sendEphemeral(context, outgoing, fitted, history.threadTs);
   const { before } = history;
   const location = { channelId, threadTs: history.threadTs };
@@ -98,9 +98,14 @@ async function resolveChannel({ reached }: SendContext, channelId: string): Prom
   return /^[UW]/.test(channelId) ? reached.directChannel(channelId) : channelId;
 }
 
-function fitForSending(message: Message, toAll: boolean): Fitted {
+function budgetOf({ to, isRunning }: OutgoingMessage["row"]): RenderBudget {
+  if (to.ephemeralTo !== undefined) return privateBudget;
+  return isRunning === true ? { ...messageBudget, files: "none" } : messageBudget;
+}
+
+function fitForSending(message: Message, budget: RenderBudget): Fitted {
   try {
-    const fitted = fit(sanitizeMessage(message), toAll ? messageBudget : privateBudget);
+    const fitted = fit(sanitizeMessage(message), budget);
     const problems = checkBlocks(fitted.blocks, "message");
     if (problems.length > 0) throw new Error(problems.join("; "));
     return fitted;

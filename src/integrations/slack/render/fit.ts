@@ -82,8 +82,8 @@ function fitsIn(blocks: readonly KnownBlock[], budget: RenderBudget): boolean {
 
 /** For more risk facts and fields than Slack can show: keeps the first, puts all in a file, and disables approving. */
 function fitByTruncating(message: WithoutLists, budget: RenderBudget): Fitted {
-  const file = wholeMessageFile(message);
-  const notice = truncationNotice(message, file);
+  const files = budget.files === "none" ? [] : [wholeMessageFile(message)];
+  const notice = truncationNotice(message, files[0]);
   const fixedParts = listLeaves(keepButtons(message.parts, ({ action }) => action !== "open-approve")).filter(
     (part) => part.kind !== "line" && !canMove(part),
   );
@@ -100,7 +100,7 @@ function fitByTruncating(message: WithoutLists, budget: RenderBudget): Fitted {
     if (rendered === null) high = count - 1;
     else [blocks, low] = [rendered, count + 1];
   }
-  return { text: fallbackText(message.summary), blocks, attachments: [...message.attachments, file], whole: false };
+  return { text: fallbackText(message.summary), blocks, attachments: [...message.attachments, ...files], whole: false };
 }
 
 /** A thread gets each name only once, so an updated message needs a new name for its new text. */
@@ -110,11 +110,12 @@ function wholeMessageFile({ parts }: WithoutLists): Attachment {
   return { name: `whole-message-${digest}.txt`, title: `The whole message, sha256 ${digest}…`, text };
 }
 
-function truncationNotice({ parts }: WithoutLists, file: Attachment): Part {
+function truncationNotice({ parts }: WithoutLists, file: Attachment | undefined): Part {
   const approvals = listLeaves(keepButtons(parts, ({ action }) => action === "open-approve"));
   const isAsking = approvals.some(({ kind }) => kind === "buttons");
   const advice = isAsking ? " It can't be approved from here: make the change smaller, or split it." : "";
-  const text = `This is too long for Slack. The full text is in the file ${file.name}.${advice}`;
+  const rest = file ? `The full text is in the file ${file.name}.` : "The rest is left out while this runs.";
+  const text = `This is too long for Slack. ${rest}${advice}`;
   return { kind: "text", icon: "stop", text: [text] };
 }
 

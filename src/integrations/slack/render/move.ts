@@ -6,8 +6,8 @@ import { plainText } from "../../../core/messages/plain-text.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { tableText } from "./table.ts";
 
-/** Where the reader finds the file. */
-export type FileLocation = "thread" | "direct" | "request";
+/** Where the reader finds the file. `none`: the message is about work that runs, and each update would add a file. */
+export type FileLocation = "thread" | "direct" | "request" | "none";
 
 export interface Move {
   /** 0: the part stays whole. 1: some lines stay. 2: only the line that names the file stays. */
@@ -43,6 +43,11 @@ export function moveToFile(
   const lines = text.split("\n");
   const kept = move.step === 1 ? keptExcerpt(part, lines) : null;
   const count = counted(lines.length, "line");
+  if (move.files === "none") {
+    const text = `${kept === null ? "A part" : `Showing ${kept.which}. The rest`} is left out while this runs.`;
+    return { parts: [...(kept === null ? [] : [kept.part]), { kind: "text", icon: "info", text: [text] }], file: null };
+  }
+
   const file = `the file ${name} ${locationTexts[move.files]} (sha256 ${digest}…).`;
   const message =
     kept !== null
@@ -56,7 +61,7 @@ export function moveToFile(
   };
 }
 
-const locationTexts: Readonly<Record<FileLocation, string>> = {
+const locationTexts: Readonly<Record<Exclude<FileLocation, "none">, string>> = {
   thread: "in this thread",
   direct: "in your direct messages",
   request: "in the request's thread",
