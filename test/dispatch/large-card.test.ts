@@ -2,9 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { auditEffect } from "../../src/approvals/lifecycle/audit-events.ts";
+import { endAfterRestore } from "../../src/approvals/lifecycle/restored.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { type Request, type StepRecord, writtenAsApproved } from "../../src/core/records/request.ts";
 import { requestCard } from "../../src/dispatch/render/card.ts";
+import { buildCard } from "../../src/dispatch/request/messages.ts";
 import { paceCard } from "../../src/dispatch/request/pace-card.ts";
 import { fit, messageBudget } from "../../src/integrations/slack/render/fit.ts";
 import { partText } from "../../src/integrations/slack/render/move.ts";
@@ -66,6 +68,31 @@ test("further exceptions are counted, with the command that lists them", () => {
   assert.match(text, /And 3 more\. The audit log has each: `?\/ops audit r-/);
 });
 
+test("the finished card of a large apply names each exception, not only the first cause", () => {
+  const end = { state: "failed", says: "Stopped at settings-3: The reason of 3." } as const;
+  const request = running(40, [...written(3), "refused", "refused"], end);
+  const text = textOf({ ...request, plan: { ...request.plan, applied: {} as Request["plan"]["applied"] } });
+  assert.match(text, /settings-4`? was refused\. The reason of 4\./);
+});
+
+test("a request that a restore has ended calls no change untouched", () => {
+  const textAfterRestore = (changes: number): string =>
+    textOf(endAfterRestore(running(changes, [...written(2), "not-started"]), 5).request);
+
+  assert.match(textAfterRestore(30), /2 of 30 changes were written\. 28 have an unknown outcome\.$/m);
+  assert.equal(textAfterRestore(5).match(/has an unknown outcome/g)?.length, 3);
+});
+
+test("a card is marked as running from its claim to its end, so that its updates attach no files", () => {
+  const deps = { verbs: { find: () => undefined } } as unknown as Parameters<typeof buildCard>[0];
+  const states = ["executing", "verifying", "failed"] as const;
+  const requests = [pending(), ...states.map((state) => running(30, written(2), { state }))];
+  assert.deepEqual(
+    requests.map((request) => buildCard(deps, request, { halted: null }).isRunning === true),
+    [false, true, true, false],
+  );
+});
+
 function pacing() {
   const deps = { store: {} as Store };
   return (now: number, request: Request, code: "write.done" | "write.failed" | null = "write.done"): boolean => {
@@ -88,11 +115,14 @@ test("writes that go well update a large card every three seconds, and a small o
 test("a problem, a wait, the write after a wait and the end are shown at once", () => {
   const base = running(30, written(2));
   const awaited = base.plan.changes.map((change) => ({ ...change, isAwaited: true }));
+  const notPreviewed = base.plan.changes.map((change, index) => (index < 2 ? change : { ...change, dryRunAfter: 1 }));
   const news = [
     [running(30, ["written", "refused"]), "write.failed"],
     [running(30, ["written", "changed"]), "write.done"],
     [{ ...base, says: "Waiting for the cluster." }, null],
     [{ ...base, plan: { ...base.plan, changes: awaited } }, "write.done"],
+    [{ ...base, plan: { ...base.plan, changes: notPreviewed } }, "write.done"],
+    [{ ...base, execution: { ...base.execution, hold: { why: "A 503.", until: 0, tries: 1 } } }, "write.done"],
     [{ ...base, state: "verifying" }, "write.done"],
   ] as const;
 
@@ -103,4 +133,15 @@ test("a problem, a wait, the write after a wait and the end are shown at once", 
       [true, true, true, false],
     );
   }
+});
+
+test("a heartbeat shows the progress that was left out, once, and never repeats an end", () => {
+  const request = running(30, written(2));
+  const updates = (later: Request) => {
+    const deps = { store: {} as Store };
+    for (const now of [0, 1])
+      paceCard(deps, { request, effects: [auditEffect("write.done", request), { kind: "card" }] }, now);
+    return [2, 3_000, 9_000].filter((now) => paceCard(deps, { request: later, effects: [] }, now).length > 0);
+  };
+  assert.deepEqual([updates(request), updates({ ...request, state: "done" })], [[3_000], []]);
 });

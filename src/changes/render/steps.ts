@@ -25,10 +25,12 @@ const stepLabels = {
 
 /** Shows the outcome for each object, including those not reached, when the state alone does not say enough. */
 export function stepParts(request: Request): readonly Piece[] {
-  const steps = request.execution?.steps ?? [];
+  const steps = (request.execution?.steps ?? []).filter(
+    ({ state }) => state !== "not-started" || !isEndedByRestore(request),
+  );
   const hasFailed = request.state === "failed" || request.state === "unknown";
   const isLarge = isLargePlan(request.plan);
-  if (request.execution === null || (steps.length <= 1 && !hasFailed && !isLarge)) return [];
+  if (request.execution === null || (request.execution.steps.length <= 1 && !hasFailed && !isLarge)) return [];
   // A command is not "written", and its result says what is known.
   if (request.plan.changes.some(isCommandOrSql)) return [];
   // For a canary that was reverted, "was written" would mislead.
@@ -38,10 +40,15 @@ export function stepParts(request: Request): readonly Piece[] {
   return request.plan.changes.map((change, index): Piece => {
     const step = steps.find((entry) => entry.index === index);
     if (step !== undefined) return stepPart(request, step);
-    const text = [code(changeView(change).name), isOver(request) ? " was not touched." : " comes later."];
-    return { kind: "text", icon: "info", text };
+    const name = code(changeView(change).name);
+    if (isEndedByRestore(request)) return { kind: "text", icon: "warn", text: [name, ` ${stepLabels.unknown}.`] };
+    return { kind: "text", icon: "info", text: [name, isOver(request) ? " was not touched." : " comes later."] };
   });
 }
+
+/** It may have gone on after the backup, so nothing is known of the changes that it had not sent by then. */
+const isEndedByRestore = (request: Request): boolean =>
+  isOver(request) && request.restoredAt !== undefined && request.restoredAt === request.endedAt;
 
 function stepPart(request: Request, step: StepRecord): Piece {
   const isWritten = step.state === "written" || step.state === "found-done";
@@ -76,13 +83,14 @@ function summaryParts(request: Request, recorded: readonly StepRecord[]): readon
 function formatCounts(request: Request, steps: readonly StepRecord[]): string {
   const all = request.plan.changes.length;
   const count = (state: State): number => steps.filter((step) => step.state === state).length;
-  const untouched = isOver(request) ? all - steps.length + count("not-started") : 0;
+  const unsent = isOver(request) ? all - steps.length + count("not-started") : 0;
+  const untouched = isEndedByRestore(request) ? 0 : unsent;
 
   const others: readonly (readonly [number, string, string])[] = [
     [count("found-done"), "was already done", "were already done"],
     [count("changed"), "was written with another result", "were written with another result"],
     [count("refused"), "was refused", "were refused"],
-    [count("unknown"), "has an unknown outcome", "have an unknown outcome"],
+    [count("unknown") + unsent - untouched, "has an unknown outcome", "have an unknown outcome"],
     [count("proposed"), "was not changed", "were not changed"],
     [untouched, "was not touched", "were not touched"],
   ];

@@ -3,6 +3,7 @@
 import { sentenceText } from "../../changes/render/request.ts";
 import { stepParts } from "../../changes/render/steps.ts";
 import { type Piece, type Text, time } from "../../core/messages/message.ts";
+import { isLargePlan } from "../../core/records/large-request.ts";
 import { activeVotes, type Request, type StepRecord } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 
@@ -35,8 +36,8 @@ export function unusualStepParts(request: Request): readonly Piece[] {
   const { state, plan, execution } = request;
   const isPlain = ({ state, index, says }: StepRecord): boolean =>
     state === "written" && (plan.access !== undefined || plan.changes[index]?.kind === "object" || says === "");
-  // Its outcome names what was and wasn't written, and a release may have hundreds of objects.
-  if (plan.applied !== undefined && plan.changes.length > 1) return [];
+  // Its outcome names what was and wasn't written, which is enough for a small release.
+  if (plan.applied !== undefined && plan.changes.length > 1 && !isLargePlan(plan)) return [];
   // The commit's own steps already show this.
   if (plan.changes.length === 1 && execution?.commit?.commit !== undefined) return [];
   return state === "done" && execution?.steps.every(isPlain) === true ? [] : stepParts(request);
