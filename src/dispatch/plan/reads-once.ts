@@ -6,6 +6,7 @@ import { type Kind, type KubeObject, type Locator, pathOf } from "../../core/kub
 import type { Cluster, KubeList, ListQuery } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { listAhead } from "./list-ahead.ts";
 import { isOutdated, SeenObjects } from "./seen-objects.ts";
 
 /** Create one for each caller and planning. Code that needs fresh data reads through the original ports. */
@@ -15,6 +16,8 @@ export class ReadsOnce {
   readonly #seen = new SeenObjects();
   /** An object has changed since it was read, so what was planned from the earlier reads is outdated. */
   wasCleared = false;
+  /** The first call that a cluster did not answer. A verb may have planned around it. */
+  unanswered: Refusal | null = null;
 
   through(ports: Ports): Ports {
     const { clusters } = ports;
@@ -32,7 +35,7 @@ export class ReadsOnce {
   }
 
   read(cluster: Cluster, object: Locator, name: string = object.cluster): ReturnType<Cluster["read"]> {
-    const read = async () => this.#seen.note(await cluster.read(object), object);
+    const read = async () => this.#seen.note(this.#noteFault(await cluster.read(object)), object);
     return isSecret(object.kind) ? read() : once(this.#objects, readKey(name, object), read);
   }
 
@@ -40,13 +43,17 @@ export class ReadsOnce {
     return {
       ...cluster,
       read: (object) => this.read(cluster, object, name),
-      readSub: async (object, sub) => this.#seen.note(await cluster.readSub(object, sub), object, sub),
+      // A cache behind this one outlives it, so that one is filled.
+      readAhead: cluster.readAhead ?? ((objects) => this.#readAhead(name, cluster, objects)),
+      readSub: async (object, sub) => this.#seen.note(this.#noteFault(await cluster.readSub(object, sub)), object, sub),
       list: (query) =>
         isSecret(query.kind)
-          ? cluster.list(query)
+          ? cluster.list(query).then((list) => this.#noteFault(list))
           : once(this.#lists, `${name} ${JSON.stringify(query)}`, () => this.#list(name, cluster, query)),
       preview: async (call) => {
-        const result = await this.#seen.preview(name, cluster, call);
+        const read = await this.#objects.get(`${name} ${call.path}`);
+        const result = await this.#seen.preview(name, cluster, call, read && !isRefusal(read) ? read : undefined);
+        this.#noteFault(result);
         // The refusal may also come from a cache behind this one, such as a runbook's.
         if (isOutdated(result)) this.#clear();
         return result;
@@ -54,8 +61,14 @@ export class ReadsOnce {
     };
   }
 
+  async #readAhead(name: string, cluster: Cluster, objects: readonly Locator[]): Promise<void> {
+    const unread = objects.filter((object) => !isSecret(object.kind) && !this.#objects.has(readKey(name, object)));
+    for (const [object, found] of await listAhead(cluster, unread))
+      await once(this.#objects, readKey(name, object), async () => this.#seen.note(found, object));
+  }
+
   async #list(name: string, cluster: Cluster, query: ListQuery): Promise<KubeList | Refusal> {
-    const list = await cluster.list(query);
+    const list = this.#noteFault(await cluster.list(query));
     for (const item of isRefusal(list) ? [] : list.items) {
       const place = {
         namespace: textAt(item, "metadata", "namespace") || null,
@@ -64,6 +77,12 @@ export class ReadsOnce {
       this.#seen.note(item, { cluster: asClusterName(name), kind: query.kind, ...place });
     }
     return list;
+  }
+
+  #noteFault<T>(answer: T): T {
+    if (isRefusal(answer) && answer.isRetryable === true && answer.code === "cluster-unreachable")
+      this.unanswered ??= answer;
+    return answer;
   }
 
   #clear(): void {
