@@ -24,7 +24,6 @@ const writes = [
   "PATCH deployments/web",
   "DELETE configmaps/old",
 ];
-const creations = ["PATCH configmaps/new", "PATCH jobs/migrate"];
 
 const points: Readonly<Record<string, Omit<CrashPoint, "times">>> = {
   "before the call": { when: "after", word: "write.intended" },
@@ -77,8 +76,8 @@ test("Guarantee (crashes): A crash at any write of a release loses no member and
     aheadMs += leaseOverMs;
     await bot.start();
 
-    // Nothing can stop a late call that creates an object, so a person decides to send that one again.
-    const needsPerson = creations.includes(write) && point.word === "write.intended";
+    // A Job may have run and gone, so a person decides to create it again.
+    const needsPerson = write === "PATCH jobs/migrate" && point.word === "write.intended";
     const ids = [idOf(card)];
     assert.match(await ended(card), needsPerson ? /1 unknown \(.*\), \d not sent/ : /Done and verified/);
     if (needsPerson) ids.push(await complete(await requestChange(env, ana, `apply --continue ${idOf(card)}`)));

@@ -15,10 +15,11 @@ const runbooks = {
 const testEnv = await sharedTestEnv({ config: withRunbooks(runbooks) });
 grantAccountRights(testEnv);
 
-/** Skips the wait for a call in flight, and no other. */
+/** Skips the wait for a call in flight, which counts from the loss of its answer. */
 class ImpatientClock extends JumpClock {
   override wait(ms: number, signal?: AbortSignal): Promise<void> {
-    return super.wait(signal === undefined && ms === 2 * writeDeadlineMs ? 0 : ms, signal);
+    const isForCall = signal === undefined && ms > writeDeadlineMs && ms <= 2 * writeDeadlineMs;
+    return super.wait(isForCall ? 0 : ms, signal);
   }
 }
 await testEnv.startBot({ clock: new ImpatientClock() });
