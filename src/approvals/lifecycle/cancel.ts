@@ -3,7 +3,7 @@
 import { kindOfPlan } from "../../changes/kinds/index.ts";
 import type { Cancellation } from "../../changes/kinds/kind.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import { isBetweenWrites, isHeld } from "../../core/records/applied-progress.ts";
+import { isBetweenWrites, isHeld, isHeldBetweenCalls } from "../../core/records/applied-progress.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
@@ -11,7 +11,7 @@ import { closePullRequest, endCalledOff, endWatch, leaveRunning, withdraw } from
 import { cancelLongWork, stopLongWork } from "./cancel-long-work.ts";
 import { cancelWrite } from "./cancel-write.ts";
 import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
-import { cancelHeld } from "./hold.ts";
+import { callOffHeld, cancelHeld } from "./hold.ts";
 import { requestDetailsHint } from "./messages.ts";
 
 /** Before the start, cancels the request. From then on, its kind of change says what cancelling does. */
@@ -51,6 +51,8 @@ export function onCalledOff(
   event: EventOfKind<"called-off">,
   { now }: LifecycleContext,
 ): Applied | Refusal {
+  if (isHeldBetweenCalls(request)) return callOffHeld(request, event, now);
+
   const cancellation = cancellationOf(request);
   if (request.state === "executing" && cancellation.does === "stop") {
     const { message: stop } = event;

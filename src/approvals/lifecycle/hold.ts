@@ -1,11 +1,11 @@
 // Lifecycle steps of a running request that waits for a fault to pass: it is held, or cancelled meanwhile.
 
 import { formatAgentSuffix } from "../../core/records/agent-names.ts";
-import { hasLanded, withWrittenObjects } from "../../core/records/applied-progress.ts";
+import { hasLanded, isHeldBetweenCalls, withWrittenObjects } from "../../core/records/applied-progress.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { auditEffect } from "./audit-events.ts";
-import { type Cancel, withdraw } from "./cancel-ends.ts";
+import { type Cancel, endCalledOff, withdraw } from "./cancel-ends.ts";
 import type { Applied, EventOfKind } from "./events.ts";
 import { checkLease } from "./execution.ts";
 import { recoverJob } from "./jobs.ts";
@@ -28,24 +28,35 @@ export function onHeld(request: Request, event: EventOfKind<"held">): Applied | 
 
 /** An ended request stores no intent, so nothing is sent after this. */
 export function cancelHeld(request: Request, cancel: Cancel): Applied | Refusal {
-  const steps = request.execution?.steps ?? [];
-  if (steps.some(({ state }) => state === "intended")) {
-    const message = `${request.id} is being tried again right now. Cancel it again in a few seconds.`;
+  if (!isHeldBetweenCalls(request)) {
+    const message = `${request.id} can't be cancelled now: the bot is sending its next change.`;
     return { ...refuse("execution-started", message, requestDetailsHint(request)), isRetryable: true };
   }
+  if (!mayHaveWritten(request)) return withdraw(request, cancel);
 
-  const unknown = steps.find(({ state }) => state === "unknown");
-  const written = steps.filter(hasLanded).length;
-  if (unknown === undefined && written === 0) return withdraw(request, cancel);
-
-  const { by, reason, now } = cancel;
+  const { by, reason } = cancel;
   const stopped = `Stopped by ${by.name}${formatAgentSuffix(by)}${reason === null ? "" : ` (${reason})`}.`;
+  return endPartway(request, stopped, cancel);
+}
+
+/** For a request that `isHeldBetweenCalls`, on behalf of its run. */
+export function callOffHeld(request: Request, event: EventOfKind<"called-off">, now: number): Applied {
+  if (!mayHaveWritten(request)) return endCalledOff(request, event, { state: "cancelled", now });
+  return endPartway(request, event.message, { reason: event.message, now });
+}
+
+const mayHaveWritten = ({ execution }: Request): boolean =>
+  (execution?.steps ?? []).some((step) => hasLanded(step) || step.state === "unknown");
+
+function endPartway(request: Request, why: string, { by, reason, now }: Omit<Cancel, "by"> & Partial<Cancel>): Applied {
+  const steps = request.execution?.steps ?? [];
+  const unknown = steps.find(({ state }) => state === "unknown");
   const doubt = unknown && ` Outcome unknown for ${unknown.object}: its call may have arrived. Check it first.`;
-  const says = withWrittenObjects(request, `${stopped}${doubt ?? ""}`);
+  const says = withWrittenObjects(request, `${why}${doubt ?? ""}`);
   const state = unknown === undefined ? "failed" : "unknown";
 
   const next: Request = { ...request, state, endedAt: now, says };
-  const details = { state, written, says, reason };
-  const ended = auditEffect("execution.ended", next, { by, outcome: "failed", details });
+  const details = { state, written: steps.filter(hasLanded).length, says, reason };
+  const ended = auditEffect("execution.ended", next, { ...(by && { by }), outcome: "failed", details });
   return { request: next, effects: [ended, { kind: "free-locks" }, { kind: "card" }] };
 }

@@ -20,6 +20,10 @@ export const isInDoubt = ({ state }: Pick<StepRecord, "state">): boolean => stat
 export const isHeld = ({ state, execution }: Request): boolean =>
   state === "executing" && execution?.hold !== undefined;
 
+/** A held request can be ended unless it has recorded the intent of its next call. */
+export const isHeldBetweenCalls = (request: Request): boolean =>
+  isHeld(request) && request.execution?.steps.some(({ state }) => state === "intended") === false;
+
 /** Whether earlier changes must succeed before the change at `index` is sent. The plan's length stands for its end. */
 export function waitsBefore({ changes }: Pick<Plan, "changes">, index: number): boolean {
   const [previous, next] = [changes[index - 1], changes[index]];

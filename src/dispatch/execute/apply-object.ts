@@ -10,7 +10,7 @@ import type { ExecutionContext, PlanStep, StepOutcome } from "../handling.ts";
 import { type Held, heldBy, heldByThrottling } from "./hold.ts";
 import { handleRefusal, recordResult } from "./record-result.ts";
 import { replanChange } from "./replan-change.ts";
-import { isRetriedAtOnce, throttleRetriesFor } from "./retry-throttled.ts";
+import { isRetriedUnderLease, throttleRetriesFor } from "./retry-throttled.ts";
 import { type SendResult, send } from "./send-change.ts";
 import { findStep, lostOrHalted, recordChangeStep, recordUnsent } from "./step.ts";
 import { isOutage } from "./transient.ts";
@@ -75,7 +75,9 @@ async function sendOnce(attempt: Attempt): Promise<AttemptOutcome> {
 function handleResult(attempt: Attempt, result: SendResult): Promise<AttemptOutcome> {
   switch (result.kind) {
     case "turned-away":
-      return isRetriedAtOnce(result) ? retryTurnedAway(attempt, result) : holdUnsent(attempt, heldByThrottling(result));
+      return isRetriedUnderLease(attempt.request, result, attempt.execution.deps.clock.now())
+        ? retryTurnedAway(attempt, result)
+        : holdUnsent(attempt, heldByThrottling(result));
     case "unknown":
       return afterLostAnswer(attempt, result.says);
     case "stale":
@@ -113,7 +115,8 @@ async function retryTurnedAway(attempt: Attempt, response: TurnedAway): Promise<
     case "none":
       return handleRefusal(execution, request, task, waited.message);
     case "again": {
-      const known = task.mayArrive === true ? task.known : undefined;
+      // The read before each eviction shows whether an earlier one has arrived.
+      const known = task.mayArrive === true && !isEviction(task.change.call) ? task.known : undefined;
       return { kind: "again", next: { ...attempt, task: { ...task, known } } };
     }
   }

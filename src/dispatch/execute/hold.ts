@@ -23,6 +23,8 @@ const delays = { firstMs: 1_000, maxMs: 30_000 };
 export const heldBy = ({ message }: Refusal): Held => ({ kind: "held", message });
 
 export function heldByThrottling({ afterMs, byOwnWebhook }: TurnedAway): Held {
+  if (afterMs === 0) return { kind: "held", message: "The cluster rejected the bot's credentials." };
+
   const message = byOwnWebhook
     ? "The cluster could not reach the bot's admission webhook. The bot's admin can check it with `countersign doctor`."
     : "The API server turned the call away, as it does when it is overloaded.";

@@ -8,9 +8,10 @@ import { executorFor } from "../decide/last-known.ts";
 import { refreshIdentities } from "../decide/refresh-identities.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { applyChanges } from "./apply-changes.ts";
-import type { JobOutcome } from "./context.ts";
+import type { JobOutcome, MaySend } from "./context.ts";
 import { stopEarlierWatches } from "./execute.ts";
 import { finishExecution } from "./finish-execution.ts";
+import { checkNotStopped } from "./may-write.ts";
 import { findDueRequest } from "./recovery/due.ts";
 import { takeOver } from "./recovery/take-over.ts";
 import type { MustLeave } from "./shutdown.ts";
@@ -34,11 +35,26 @@ export async function recover(usual: ExecutionDeps, id: RequestId, mustLeave: Mu
 
   refreshIdentities(executor.deps, request);
   if (request.undoes !== undefined) await stopEarlierWatches(executor, request);
-  const maySend = (now: Request) => checkMayGoOn(execution, now);
+  const maySend = createMaySend(execution, due.request);
   const carried = await applyChanges(execution, request, { holder, mustLeave, maySend });
 
   await finishExecution(execution, request, { holder, carried });
   return { kind: "done" };
+}
+
+/** After a hold, one full check lets it go on as if nothing had happened. A drain may then outlast its approval. */
+function createMaySend(execution: ExecutionContext, due: Request): MaySend {
+  const hold = due.execution?.hold;
+  if (hold === undefined || hold.until !== due.execution?.leaseUntil) return (now) => checkMayGoOn(execution, now);
+
+  let hasResumed = false;
+  return async (now) => {
+    if (hasResumed) return checkNotStopped(execution.deps, now);
+    // A call that was found done has cleared the hold, which a refusal must still name.
+    const refusal = await checkMayGoOn(execution, { ...now, execution: now.execution && { ...now.execution, hold } });
+    hasResumed = refusal === null;
+    return refusal;
+  };
 }
 
 async function checkMayGoOn(execution: ExecutionContext, request: Request): Promise<Refusal | null> {

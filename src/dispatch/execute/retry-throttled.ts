@@ -1,7 +1,8 @@
-// Retries an eviction that a disruption budget blocks, and a write whose credential was just renewed, within fixed limits.
+// Retries a write that was turned away, under the lease and within fixed limits, where the request is not held for it.
 // After a 401 the executor, not the adapter, repeats the call, because a halt or a freeze may begin during the renewal.
 import { displayedObject } from "../../changes/hidden-change.ts";
-import type { TurnedAway } from "../../core/ports/cluster-writes.ts";
+import { ownWebhookWithinMs, type TurnedAway } from "../../core/ports/cluster-writes.ts";
+import { isHeld } from "../../core/records/applied-progress.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -10,13 +11,15 @@ import { evictionWithinMs } from "../../kubernetes/drain.ts";
 import type { ChangeStep, ExecutionContext } from "../handling.ts";
 import type { MaySend } from "./context.ts";
 import { leaseMs } from "./context.ts";
-import { type Held, heldBy } from "./hold.ts";
+import { type Held, heldBy, heldByThrottling } from "./hold.ts";
 import type { MustLeave } from "./shutdown.ts";
+import { resumeBy } from "./still-allowed.ts";
 import { isOutage } from "./transient.ts";
 import { transition } from "./transition.ts";
 
-/** A credential that is rejected more often than this is not about to be accepted. */
-const maxRenewals = 10;
+/** If a server asks for longer or more waits, it has a problem that a person should know of. */
+const maxRetryAfterMs = 60_000;
+const maxRetries = 10;
 
 type WaitResult =
   | { readonly kind: "again" }
@@ -26,8 +29,15 @@ type WaitResult =
   /** The retries are used up, or something forbids the call by now. */
   | { readonly kind: "none"; readonly message: string };
 
-/** Any other answer means that the server is in trouble, and the request is held. */
-export const isRetriedAtOnce = ({ says, afterMs }: TurnedAway): boolean => says !== undefined || afterMs === 0;
+/**
+ * True for a disruption budget and for a renewed credential. Any other answer holds the request, if it could resume
+ * afterwards. Long work such as a drain may outlast its approval, and one 429 must not end it then.
+ */
+export function isRetriedUnderLease(request: Request, { says, afterMs }: TurnedAway, now: number): boolean {
+  if (says !== undefined || afterMs === 0) return true;
+  // A fault that is being waited out already gets no time beyond the approval.
+  return now + (isHeld(request) ? 0 : afterMs) >= resumeBy(request);
+}
 
 type WaitContext = ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave };
 
@@ -40,13 +50,14 @@ export function throttleRetriesFor(change: PreviewedChange): {
     response: TurnedAway,
   ) => Promise<WaitResult>;
 } {
-  let renewals = 0;
+  let retries = 0;
   let since: number | null = null;
-  const isExhausted = (now: number, { afterMs, says }: TurnedAway): boolean => {
+  const isExhausted = (now: number, { afterMs, says, byOwnWebhook }: TurnedAway): boolean => {
     since ??= now;
     if (says !== undefined) return now + afterMs - since > evictionWithinMs;
-    renewals += 1;
-    return renewals > maxRenewals;
+    if (byOwnWebhook) return now + afterMs - since > ownWebhookWithinMs;
+    retries += 1;
+    return afterMs > maxRetryAfterMs || retries > maxRetries;
   };
   return {
     wait: async ({ deps }, request, context, response) => {
@@ -68,7 +79,9 @@ export function throttleRetriesFor(change: PreviewedChange): {
   };
 }
 
-function formatExhausted({ says }: TurnedAway): string {
-  if (says === undefined) return "The cluster kept rejecting the bot's credentials, and changed nothing.";
-  return `${says} It was tried for ${evictionWithinMs / minuteMs} minutes.`;
+function formatExhausted(response: TurnedAway): string {
+  const { says, afterMs } = response;
+  if (says !== undefined) return `${says} It was tried for ${evictionWithinMs / minuteMs} minutes.`;
+  if (afterMs === 0) return "The cluster kept rejecting the bot's credentials, and changed nothing.";
+  return `${heldByThrottling(response).message} The bot tries no more.`;
 }

@@ -9,9 +9,11 @@ import { clusterConfig } from "../cluster-config.ts";
 import type { Deps } from "../deps.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
+import { keepLeaseDuring } from "./keep-lease.ts";
 import { checkNotStopped } from "./may-write.ts";
 import { formatStopped, stopInDoubt } from "./record-result.ts";
 import { leaveUnsent, lostOrHalted, recordChangeStep, type StepFacts } from "./step.ts";
+import { isOutage } from "./transient.ts";
 import { transition } from "./transition.ts";
 import { type WriteInput, type WriteResult, writeChange } from "./write-change.ts";
 
@@ -41,11 +43,16 @@ export async function send(
     return { kind: "stopped", outcome: "failed", message: `Cluster ${change.object.cluster} is no longer configured.` };
 
   const checkBeforeSend = createLastCheck(deps, held, holder);
-  const result = await writeChange({ ...writeSettings(deps, request, change), cluster, checkBeforeSend });
+  const input = { ...writeSettings(deps, request, change), cluster, checkBeforeSend };
+  const result = await keepLeaseDuring(deps, { id: request.id, holder }, () => writeChange(input));
 
   if (result.kind === "late") return leaveUnsent(execution, held, task);
-  if (result.kind === "forbidden") return stopBeforeSend(execution, held, task, result.refusal);
-  return { kind: "sent", request: held, result };
+  if (result.kind !== "forbidden") return { kind: "sent", request: held, result };
+
+  const { refusal } = result;
+  // A check without an answer forbids nothing for good. It is waited for like a cluster that does not answer.
+  if (isOutage(refusal)) return { kind: "sent", request: held, result: { kind: "refused", refusal } };
+  return stopBeforeSend(execution, held, task, refusal);
 }
 
 export const intendedStep = (change: PreviewedChange): StepFacts => ({

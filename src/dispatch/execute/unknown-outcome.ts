@@ -4,38 +4,35 @@
 import { kindOfChange } from "../../changes/kinds/index.ts";
 import { textAt } from "../../core/kube/fields.ts";
 import { isEviction, type KubeObject, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
-import type { WriteOutcome } from "../../core/ports/cluster-writes.ts";
+import type { WriteOptions, WriteOutcome } from "../../core/ports/cluster-writes.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { runsDuringHalt } from "../../core/records/runs-during-halt.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { foundStamps } from "../../kubernetes/write-stamps.ts";
 import { clusterConfig } from "../cluster-config.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionContext } from "../handling.ts";
-import { leaseMs, writeDeadlineMs } from "./context.ts";
+import { writeDeadlineMs } from "./context.ts";
 import { finishChange } from "./finish-change.ts";
 import { type Held, heldBy, heldByThrottling } from "./hold.ts";
 import { unknownOutcome } from "./in-doubt.ts";
-import { createdUid, lostOrHalted, recordChangeStep, type StepFacts } from "./step.ts";
+import { type LookUp, readOnce, readWithRetries, renewLease } from "./look-up.ts";
+import { checkNotHalted } from "./may-write.ts";
+import { createdUid, lostOrHalted, recordChangeStep, type StepFacts, tooSlow } from "./step.ts";
 import { isOutage } from "./transient.ts";
-import { transition } from "./transition.ts";
-import { formatChangedPaths, mayBeOverwritten, pathsChangedSince, readFresh, showsDone } from "./write-change.ts";
+import { formatChangedPaths, mayBeOverwritten, pathsChangedSince, showsDone } from "./write-change.ts";
 
 type ResolvedOutcome =
   | { readonly kind: "stepped"; readonly request: Request }
-  /** It did not land, and may be sent again. Unless it `mayArrive`, it can't land any more, or does no harm if it does. */
+  /** It did not land, and may be sent again. Unless it `mayArrive`, it can't land any more. */
   | { readonly kind: "not-done"; readonly mayArrive?: boolean }
   | Held
   | EarlyOutcome;
 
-type LookUp = ChangeStep<PreviewedChange> & { readonly cluster: Cluster };
-
 /** A call in flight lives no longer than its deadline at the sender, and as long again in the server. */
 const settleMs = 2 * writeDeadlineMs;
 const fenceAttempts = 3;
-/** A connection that lost an answer is often down for some seconds. These tries need no valid approval. */
-const readAttempts = 5;
-const readAgainMs = 2_000;
 
 export const interruptedStep: StepFacts = {
   state: "unknown",
@@ -65,8 +62,9 @@ export async function resolveUnknownOutcome(
 type FenceOutcome = ResolvedOutcome | { readonly kind: "unfenced" } | { readonly kind: "conflict" };
 
 async function lookAndFence(execution: ExecutionContext, request: Request, task: LookUp): Promise<FenceOutcome> {
+  const { deps } = execution;
   const { change, cluster } = task;
-  const found = await readWithRetries(execution, request, task);
+  const found = await readWithRetries(deps, request, task);
   if (found.kind !== "found") return found;
 
   const { fresh } = found;
@@ -76,8 +74,15 @@ async function lookAndFence(execution: ExecutionContext, request: Request, task:
   // A later version of the pod would not stop a late eviction: it names the uid alone.
   if (change.operation === "create" || fresh === null || isEviction(change.call)) return { kind: "unfenced" };
 
+  // The request may have been cancelled or halted during the read.
+  const stop = await renewLease(deps, request, task);
+  if (stop !== null) return stop;
+  const checkBeforeSend = async () => (runsDuringHalt(request) ? null : checkNotHalted(deps.store, request.requester));
+  const halted = await checkBeforeSend();
+  if (halted !== null) return heldBy(halted);
+
   // Guarded by the version just read. If this write lands, no call guarded by an earlier version can.
-  return judgeFence(await fenceObject(cluster, { change, fresh, request }));
+  return judgeFence(await fenceObject(cluster, { change, fresh, request }, { checkBeforeSend }));
 }
 
 /** A fence changes nothing that matters, so one that has met a fault is simply written again. */
@@ -94,49 +99,29 @@ function judgeFence(fenced: WriteOutcome): FenceOutcome {
     case "refused":
       return isOutage(fenced.refusal) ? heldBy(fenced.refusal) : { kind: "unfenced" };
     case "not-sent":
-      return { kind: "unfenced" };
+      return fenced.why === "late" ? { kind: "held", message: tooSlow } : heldBy(fenced.why);
   }
-}
-
-type ReadResult = { readonly kind: "found"; readonly fresh: KubeObject | null } | Held | EarlyOutcome;
-
-async function readWithRetries(execution: ExecutionContext, request: Request, task: LookUp): Promise<ReadResult> {
-  const { deps } = execution;
-  const { change, cluster, holder } = task;
-  for (let attempt = 1; ; attempt += 1) {
-    const fresh = await readFresh(cluster, change);
-    if (!isRefusal(fresh)) return { kind: "found", fresh };
-    if (!isOutage(fresh) || attempt >= readAttempts) return afterFailedRead(change, request, fresh);
-
-    const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: readAgainMs + leaseMs });
-    if (isRefusal(alive)) return lostOrHalted(alive);
-    await deps.clock.wait(readAgainMs);
-  }
-}
-
-function afterFailedRead(change: PreviewedChange, request: Request, refusal: Refusal): Held | EarlyOutcome {
-  return isOutage(refusal) ? heldBy(refusal) : unknownOutcome(change, request, refusal.message);
 }
 
 /** Waits until a write that can't be fenced must have ended, under a lease that lasts as long. */
 async function waitOut(execution: ExecutionContext, request: Request, task: LookUp): Promise<ResolvedOutcome> {
   const { deps } = execution;
-  const { change, cluster, holder } = task;
-  const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: settleMs + leaseMs });
-  if (isRefusal(alive)) return lostOrHalted(alive);
+  const { change } = task;
+  const stop = await renewLease(deps, request, task, settleMs);
+  if (stop !== null) return stop;
   // Calls that were under way together are waited for once.
   const waitedMs = Math.max(0, deps.clock.now() - (task.sentBefore ?? Infinity));
   if (waitedMs < settleMs) await deps.clock.wait(settleMs - waitedMs);
 
-  const after = await readFresh(cluster, change);
-  if (isRefusal(after)) return afterFailedRead(change, request, after);
+  const found = await readOnce(deps, request, task);
+  if (found.kind !== "found") return found;
+  const after = found.fresh;
   if (showsDone(change, after, request.id)) return confirmDone(execution, request, { ...task, live: after });
 
-  const isCreation = change.operation === "create";
-  const isNameTaken = isCreation && after !== null;
+  const isNameTaken = change.operation === "create" && after !== null;
   if (isNameTaken || !kindOfChange(change).maySendAgain(change, request, deps.clock.now()))
     return unknownOutcome(change, request, "the call may still arrive late");
-  return { kind: "not-done", mayArrive: isCreation };
+  return { kind: "not-done", mayArrive: true };
 }
 
 /** The call landed. Nobody read its answer, so the object is compared with the approved change here. */
@@ -174,6 +159,7 @@ export async function fenceObject(
     fresh,
     request,
   }: { change: Pick<PreviewedChange, "object">; fresh: KubeObject; request: Pick<Request, "id"> },
+  options: Pick<WriteOptions, "checkBeforeSend"> = {},
 ): Promise<WriteOutcome> {
   return cluster.write(
     {
@@ -185,6 +171,7 @@ export async function fenceObject(
       guard: "body-metadata",
     },
     {
+      ...options,
       fresh,
       requestId: `fence-${request.id}-${textAt(fresh, "metadata", "resourceVersion")}`,
       deadlineMs: writeDeadlineMs,

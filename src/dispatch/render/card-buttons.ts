@@ -6,7 +6,7 @@ import { mayStillUndo } from "../../changes/render/auto-undo.ts";
 import { remindButtons, voteButtons } from "../../changes/render/review.ts";
 import type { Button, Part } from "../../core/messages/message.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
-import { isBetweenWrites, isHeld } from "../../core/records/applied-progress.ts";
+import { isBetweenWrites, isHeld, isHeldBetweenCalls } from "../../core/records/applied-progress.ts";
 import { activeVotes, type Request } from "../../core/records/request.ts";
 import { undoButtons } from "./after-change.ts";
 import { deletionButton } from "./broken-pod.ts";
@@ -24,7 +24,9 @@ export function buttonParts(facts: ButtonFacts): readonly Part[] {
 
   const own = kindOfPlan(request.plan).buttons(request);
   if (own !== null) return toParts(own);
-  if (isHeld(request)) return toParts([cancelButton(request, "Stop trying")]);
+  // A step is stopped with its run.
+  const mayStopTrying = isHeldBetweenCalls(request) && request.under?.run === undefined;
+  if (isHeld(request)) return toParts(mayStopTrying ? [cancelButton(request, "Stop trying")] : []);
   if (isBetweenWrites(request)) return toParts([cancelButton(request, "Stop before the rest")]);
   return request.state === "verifying" ? toParts(verifyingButtons(facts)) : endParts(facts);
 }

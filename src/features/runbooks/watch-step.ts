@@ -2,6 +2,7 @@
 
 import { changedBeforeStartMessage } from "../../approvals/lifecycle/progress.ts";
 import type { RequestId } from "../../core/ids.ts";
+import { isHeldBetweenCalls } from "../../core/records/applied-progress.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
 import { isPodCommand } from "../../core/records/pod-command.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -33,6 +34,8 @@ export async function watchRequest(context: StepContext, request: Request): Prom
   if (isOver(request)) return finishStepRequest(context, request);
   const isWriting = request.state === "executing";
   if (isWriting && isStepStopped(context) && isMaintenance(request) && request.execution?.stop === undefined)
+    return cancelStepRequest(context, id, "The run was stopped.");
+  if (isStepStopped(context) && isHeldBetweenCalls(request))
     return cancelStepRequest(context, id, "The run was stopped.");
   // Any other write in progress ends by itself, and nothing more is sent for a step that was stopped or given up.
   if (isWriting && (isStepStopped(context) || now >= (run.turn.givenUpAt ?? Infinity)))

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { pathOf } from "../../../src/core/kube/kube.ts";
 import type { PreviewedChange } from "../../../src/core/records/object-change.ts";
+import { refuse } from "../../../src/core/refusal.ts";
 import { findBatch } from "../../../src/dispatch/execute/batch/find.ts";
 import { start } from "../../approvals/make.ts";
 import { after, before, creation, live, object, refused, unanswered, unreachable, update, written } from "./samples.ts";
@@ -130,4 +131,17 @@ test("a call that stays in doubt makes the outcome of a stopped release unknown"
   const { at } = release({ steps: ["intended", "intended", "refused"], read: () => unreachable });
   assert.match(summaryOf(await at.apply()), /^unknown: /);
   assert.deepEqual(at.steps, ["unknown", "unknown", "refused"]);
+});
+
+test("a last check that gets no answer holds a batch", async () => {
+  const { at, sent } = release();
+  Object.assign(at.acting.deps, { checkChangesAllowed: () => refuse("freezes-unknown", "No answer.", "") });
+  assert.deepEqual([summaryOf(await at.apply()), sent], ["held: No answer.", []]);
+});
+
+test("a change that is found written while the release stops is no longer called unknown", async () => {
+  const reads = [refused.refusal, live(after)];
+  const { at } = release({ steps: ["unknown"], read: () => reads.shift() });
+  assert.match(summaryOf(await at.apply()), /^failed: .*found only later/);
+  assert.deepEqual(at.steps, ["found-done"]);
 });

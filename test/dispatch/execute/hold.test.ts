@@ -4,8 +4,22 @@ import { test } from "node:test";
 import { step } from "../../../src/approvals/lifecycle/lifecycle.ts";
 import { isRefusal, refuse, withCause } from "../../../src/core/refusal.ts";
 import { recover } from "../../../src/dispatch/execute/recover.ts";
+import { buttonParts } from "../../../src/dispatch/render/card-buttons.ts";
 import { asker, everyone } from "../../approvals/fixtures.ts";
-import { after, before, creation, frozen, live, refused, unanswered, unreachable, update, written } from "./samples.ts";
+import {
+  after,
+  before,
+  creation,
+  eviction,
+  frozen,
+  inRun,
+  live,
+  refused,
+  unanswered,
+  unreachable,
+  update,
+  written,
+} from "./samples.ts";
 import { endLease, freeze, halt, meanwhile, type Script, Stage, settled, summaryOf } from "./stage.ts";
 
 const unchanged = live(before);
@@ -124,4 +138,102 @@ test("a held request can't be cancelled while its next call is under way", async
   };
   await goOn(await held({ reads: [unchanged], writes: [meanwhile(tryToCancel, { ...written, stored: live(after) })] }));
   assert.equal(answer, "execution-started");
+});
+
+/** Each read takes as long as a lease, and then fails. The waits that run beside it end on time. */
+function silentCluster(script: Script): Stage {
+  const timers = new Set<{ readonly dueAt: number; readonly end: () => void }>();
+  const readToWrite = async () => {
+    for (let second = 0; second < 10; second += 1) {
+      at.now += 1_000;
+      assert.ok(at.now < at.leaseUntil, "recovery could take the request over");
+      for (const timer of timers) if (timer.dueAt <= at.now && timers.delete(timer)) timer.end();
+      await settled();
+    }
+    return unreachable;
+  };
+  const at = new Stage({ ...script, cluster: { readToWrite } });
+
+  const { clock } = at.acting.deps;
+  const { wait } = clock;
+  clock.wait = (ms, signal) =>
+    signal === undefined
+      ? wait(ms)
+      : Promise.race([wait(ms, signal), new Promise<void>((end) => timers.add({ dueAt: at.now + ms, end }))]);
+  return at;
+}
+
+test("a silent cluster costs no lease, before a write or while a call is looked up", async () => {
+  for (const [script, step] of [
+    [{}, "not-started"],
+    [{ known: "intended" }, "unknown"],
+  ] as const) {
+    const at = silentCluster(script);
+    assert.match(summaryOf(await at.apply()), /^held: .*does not answer/);
+    assert.deepEqual(at.steps, [step]);
+  }
+});
+
+test("long work that has outlasted its approval survives a 429, and ends at the eleventh", async () => {
+  for (const [times, ends] of [
+    [1, /^all-written/],
+    [11, /^failed: .*overloaded/],
+  ] as const) {
+    const writes = [...Array(times).fill({ kind: "turned-away", afterMs: 1_000 }), written];
+    const at = new Stage({ reads: writes.map(() => unchanged), writes });
+    expire(at);
+    assert.match(summaryOf(await at.apply()), ends);
+  }
+});
+
+test("a request that has resumed in time goes on after the end of its approval", async () => {
+  const writes = [meanwhile(expire, written), written];
+  const at = await goOn(await held({ changes: [update, creation], reads: [unchanged, null], writes }));
+  assert.deepEqual(at.steps, ["written", "written"]);
+});
+
+function callOff(at: Stage): void {
+  const context = { now: at.now, eligibilities: new Map(), halted: false };
+  const ended = step(at.stored, { kind: "called-off", message: "The run was stopped." }, context);
+  assert.ok(!isRefusal(ended));
+  at.stored = ended.request;
+}
+
+for (const [what, event, state] of [
+  ["a halt", halt, "executing"],
+  ["the request's end", callOff, "unknown"],
+] as const)
+  test(`no fence is written after ${what} during the read before it`, async () => {
+    const at = await held({ known: "intended", reads: [...Array(4).fill(unreachable), meanwhile(event, unchanged)] });
+    await goOn(at);
+    assert.deepEqual([at.stored.state, at.sent], [state, []]);
+  });
+
+test("a last check that gets no answer holds the request", async () => {
+  const checkChangesAllowed = () => refuse("freezes-unknown", "No answer.", "");
+  const at = new Stage({ reads: [unchanged], deps: { checkChangesAllowed } });
+  assert.deepEqual([summaryOf(await at.apply()), at.steps], ["held: No answer.", ["not-started"]]);
+});
+
+test("an eviction without an answer stays in doubt while the request is held", async () => {
+  const at = new Stage({ changes: [eviction], known: "intended", reads: [unchanged, unchanged, unreachable] });
+  assert.match(summaryOf(await at.apply()), /^held: /);
+  assert.deepEqual(at.steps, ["unknown"]);
+});
+
+const offersStop = ({ stored }: Stage): boolean =>
+  JSON.stringify(buttonParts({ request: stored, progress: null, undoCommand: null })).includes("Stop trying");
+
+test("“Stop trying” is not offered while a call is under way, or for a step, which its run ends", async () => {
+  const offers: boolean[] = [];
+  const at = await held({ reads: [unchanged], writes: [meanwhile((now) => offers.push(offersStop(now)), written)] });
+  offers.push(offersStop(at));
+  await goOn(at);
+  assert.deepEqual(offers, [true, false]);
+
+  const ofRun = await held();
+  ofRun.stored = { ...ofRun.stored, under: { ...inRun.under, run: "run-1" } };
+  assert.equal(offersStop(ofRun), false);
+  callOff(ofRun);
+  assert.equal(ofRun.stored.state, "cancelled");
 });

@@ -108,9 +108,9 @@ for (const [what, answer] of [
   ["read again", unreachable],
   ["wait for a late call", null],
 ] as const)
-  test(`a runner whose lease has ended does not ${what}`, async () => {
+  test(`a runner whose lease has ended holds the request, and does not ${what}`, async () => {
     const { ended } = await lookUp(creation, { reads: [meanwhile(endLease, answer)] });
-    assert.match(ended, /^lost: The lease of r1 .* expired/);
+    assert.match(ended, /^held: /);
   });
 
 const jobKind = { ...object.kind, group: "batch", kind: "Job", resource: "jobs", singular: "job" };

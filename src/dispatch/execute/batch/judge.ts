@@ -7,7 +7,7 @@ import { formatList } from "../../../core/text/format-list.ts";
 import type { ChangeStep, StepOutcome } from "../../handling.ts";
 import { type Held, heldBy, heldByThrottling } from "../hold.ts";
 import { formatRefused, formatStopped, landedStep } from "../record-result.ts";
-import { isRetriedAtOnce } from "../retry-throttled.ts";
+import { isRetriedUnderLease } from "../retry-throttled.ts";
 import { leaseRanOut, type StepFacts, tooSlow } from "../step.ts";
 import { isOutage } from "../transient.ts";
 import type { WriteResult } from "../write-change.ts";
@@ -49,12 +49,12 @@ export function resultStep(request: Request, { task, result }: Answered): StepFa
 const unsent = (says: string): StepFacts => ({ state: "not-started", says });
 
 /** `request` has the records of these answers. */
-export function judgeBatch(request: Request, answers: readonly Answered[]): StepOutcome {
+export function judgeBatch(request: Request, answers: readonly Answered[], now: number): StepOutcome {
   const why = findReasonToStop(request, answers);
   if (why !== null) return { kind: "stopped", outcome: "failed", message: `${why.trim()}${formatUnderWay(answers)}` };
   if (answers.some(({ result }) => result.kind === "late")) return leaseRanOut;
 
-  const faults = answers.flatMap(({ result }) => toHeld(result) ?? []);
+  const faults = answers.flatMap(({ result }) => toHeld(request, result, now) ?? []);
   return faults.toSorted((a, b) => (b.afterMs ?? 0) - (a.afterMs ?? 0))[0] ?? { kind: "stepped", request };
 }
 
@@ -65,13 +65,15 @@ function findReasonToStop(request: Request, answers: readonly Answered[]): strin
     return failed.result.kind === "changed" ? says : formatRefused(request, failed.task, says);
   }
 
-  const [refusal] = answers.flatMap(({ result }) => (result.kind === "forbidden" ? [result.refusal] : []));
+  const [refusal] = answers.flatMap(({ result }) =>
+    result.kind === "forbidden" && !isOutage(result.refusal) ? [result.refusal] : [],
+  );
   return refusal === undefined ? null : formatStopped(request, refusal);
 }
 
-function toHeld(result: WriteResult): Held | null {
-  if (result.kind === "refused") return heldBy(result.refusal);
-  return result.kind === "turned-away" && !isRetriedAtOnce(result) ? heldByThrottling(result) : null;
+function toHeld(request: Request, result: WriteResult, now: number): Held | null {
+  if (result.kind === "refused" || result.kind === "forbidden") return heldBy(result.refusal);
+  return result.kind === "turned-away" && !isRetriedUnderLease(request, result, now) ? heldByThrottling(result) : null;
 }
 
 function formatUnderWay(answers: readonly Answered[]): string {

@@ -8,6 +8,7 @@ import { isRefusal, refuse } from "../../../core/refusal.ts";
 import type { ExecutionContext, StepOutcome } from "../../handling.ts";
 import { leaseMs } from "../context.ts";
 import { finishChange, needsFinishing } from "../finish-change.ts";
+import { keepLeaseDuring } from "../keep-lease.ts";
 import { formatStopped } from "../record-result.ts";
 import { createLastCheck, intendedStep, writeSettings } from "../send-change.ts";
 import { findStep, lostOrHalted, recordTogether, stepEvent } from "../step.ts";
@@ -32,14 +33,17 @@ export async function sendBatch(execution: ExecutionContext, request: Request, b
   if (batch.some(({ index }) => findStep(held, index)?.state !== "intended"))
     throw new Error(`${request.id} did not store each intent of a batch`);
 
-  const answers = await writeAll(execution, held, { cluster, batch });
+  const { deps } = execution;
+  const answers = await keepLeaseDuring(deps, { id: held.id, holder }, () =>
+    writeAll(execution, held, { cluster, batch }),
+  );
   const results = answers.map((answer) => stepEvent(answer.task, resultStep(held, answer)));
   const recorded = await recordTogether(execution, held, results);
   if (isRefusal(recorded)) return lostOrHalted(recorded);
 
   const unfinished = answers.filter(({ task, result }) => needsFinishing(task.change, result));
   await Promise.all(unfinished.map(({ task }) => finishChange(execution, recorded, task)));
-  return judgeBatch(recorded, answers);
+  return judgeBatch(recorded, answers, deps.clock.now());
 }
 
 function writeAll(

@@ -5,7 +5,9 @@ import { isInDoubt } from "../../../core/records/applied-progress.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { EarlyOutcome, ExecutionContext } from "../../handling.ts";
+import { unknownOutcome } from "../in-doubt.ts";
 import { checkNotHalted } from "../may-write.ts";
+import { formatWrittenCount } from "../record-result.ts";
 import { lostOrHalted, recordTogether, recordUnsent, stepEvent } from "../step.ts";
 import { interruptedStep, resolveUnknownOutcome } from "../unknown-outcome.ts";
 import { isWrittenInBatches } from "./find.ts";
@@ -37,7 +39,8 @@ export async function settleBeforeStop(
   const { store } = execution.deps;
   const request = (await store.requests.get(stale.id)) ?? stale;
 
-  for (const task of listInDoubt(request, holder)) {
+  const doubted = listInDoubt(request, holder);
+  for (const task of doubted) {
     // A look-up may write a fence.
     if ((await checkNotHalted(store, request.requester)) !== null) break;
 
@@ -47,7 +50,14 @@ export async function settleBeforeStop(
   }
 
   const settled = (await store.requests.get(stale.id)) ?? request;
-  return listInDoubt(settled, holder).length > 0 ? { ...stopped, outcome: "unknown" } : stopped;
+  const [left] = listInDoubt(settled, holder);
+  // An unknown outcome names the first change that was in doubt.
+  const isOutdated = stopped.outcome === "unknown" && left?.index !== doubted[0]?.index;
+  if (!isOutdated) return left === undefined ? stopped : { ...stopped, outcome: "unknown" };
+  if (left !== undefined) return unknownOutcome(left.change, settled, "its call got no answer");
+
+  const message = `${formatWrittenCount(settled)} Stopped: A call got no answer, and its outcome was found only later.`;
+  return { kind: "stopped", outcome: "failed", message: message.trim() };
 }
 
 /** `settled`: all that can be known of it is recorded. */
