@@ -1,9 +1,9 @@
-# The bot's image: Node as the lockfile pins it, Helm and Kustomize, on a base without a shell. Build it at the root of the repository:
+# The bot's image: Node, Helm and Kustomize, on a base without a shell. Build it at the root of the repository:
 #   docker build -f deploy/Dockerfile --build-arg COMMIT="$(npm run -s countersign -- version --commit)" \
 #     -t "registry.example/countersign:$(npm run -s countersign -- version --image-tag)" .
 # The bases are arguments, so that a registry of your own and digests can be named.
-ARG HELM_BASE=docker.io/library/golang:1.26-bookworm
-ARG BUILD_BASE=docker.io/library/node:24-trixie-slim
+ARG HELM_BASE=docker.io/library/golang:1.27-bookworm
+ARG BUILD_BASE=docker.io/library/node:26-trixie-slim
 ARG RUN_BASE=gcr.io/distroless/cc-debian13:nonroot
 
 # The Helm that the tests use. Go checks every module against go.sum, and compiles for another processor without emulation.
@@ -44,10 +44,10 @@ RUN npm run build -- --commit="$COMMIT"
 FROM ${BUILD_BASE} AS runtime
 WORKDIR /src
 RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
-COPY package.json package-lock.json .npmrc ./
-# Of the locked packages, this leaves only Node.
-RUN npm pkg delete dependencies bundleDependencies devDependencies && npm ci --ignore-scripts
-RUN cp -L node_modules/.bin/node node
+COPY package.json ./
+RUN cp -L "$(command -v node)" node
+# Node links to this library, which the last base need not have.
+RUN cp -L /usr/lib/*-linux-gnu/libatomic.so.1 libatomic.so.1
 COPY deploy/image-cache.ts deploy/image-sbom.ts deploy/
 COPY --from=build /src/dist dist
 RUN ./node deploy/image-cache.ts dist 65532
@@ -59,6 +59,7 @@ FROM ${RUN_BASE}
 WORKDIR /app
 COPY --from=runtime /usr/bin/tini-static /usr/bin/tini
 COPY --from=runtime /src/node /usr/bin/node
+COPY --from=runtime /src/libatomic.so.1 /usr/lib/libatomic.so.1
 COPY --from=helm /src/helm /usr/bin/helm
 COPY --from=helm /src/HELM-LICENSE HELM-LICENSE
 COPY --from=kustomize /src/kustomize /usr/bin/kustomize

@@ -49,7 +49,7 @@ const common = {
   absWorkingDir: repository,
   bundle: true,
   platform: "node",
-  target: "node24",
+  target: "node26",
   metafile: true,
   logLevel: "warning",
 } as const;

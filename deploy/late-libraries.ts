@@ -10,7 +10,7 @@ import type { Plugin } from "esbuild-wasm";
  */
 const libraries = [
   ...["@bufbuild/cel", "@zip.js/zip.js", "croner", "openid-client", "pg"],
-  ...["@prometheus-io/lezer-promql", "temporal-polyfill"],
+  "@prometheus-io/lezer-promql",
   // It finds its WebAssembly by `__dirname`, which only a CommonJS file has.
   "libpg-query",
   // Of @kubernetes/client-node.

@@ -23,7 +23,7 @@ function prepack(): void {
 
 function prepare(): void {
   const { npm_package_resolved: source, npm_config_cache: cache } = process.env;
-  // `npm ci` in a checkout names no source. The script tests that too, to work without Node 24, but Windows has no `test`.
+  // `npm ci` in a checkout names no source. The script tests that too, but Windows has no `test`.
   if (!source) return;
   build();
   // npm clones a git URL into its cache. Any other folder is somebody's checkout, which npm links.

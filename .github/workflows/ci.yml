@@ -33,7 +33,7 @@ jobs:
     runs-on: ubuntu-24.04
     # Debian 12 with Go and Git. The tests know Debian's packages: Ubuntu has other versions, and Chromium only as a snap.
     container:
-      image: docker.io/library/golang:1.26-bookworm
+      image: docker.io/library/golang:1.27-bookworm
       # Tests kill servers, whose children --init reaps. They keep files and scripts in /dev/shm, by default 64 MB and noexec.
       options: --init --tmpfs /dev/shm:rw,exec,size=4g
     # Without the cache, building the Go programs takes about 25 minutes more.

@@ -37,7 +37,7 @@ jobs:
     runs-on: ubuntu-24.04
     # As in ci.yml, which says why. Only the tier "image" may mount.
     container:
-      image: docker.io/library/golang:1.26-bookworm
+      image: docker.io/library/golang:1.27-bookworm
       options: >-
         --init --tmpfs /dev/shm:rw,exec,size=4g
         ${{ matrix.tier == 'image' && '--cap-add SYS_ADMIN --security-opt apparmor=unconfined' || '' }}
@@ -71,7 +71,7 @@ jobs:
           fetch-depth: 0 # the tests build past releases from their commits
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: npm ci
       # One slice for each day of the week.
@@ -93,7 +93,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 20 # the oldest that the README allows
+          node-version: 26
           package-manager-cache: false
       - run: npm ci
       - name: The demo serves its page
@@ -123,7 +123,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       # It reads the lock file, so nothing is installed.
       - run: npm audit --omit=dev

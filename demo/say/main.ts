@@ -17,8 +17,7 @@ async function say(args: readonly string[]): Promise<number> {
   return runSession(options, directory);
 }
 
-// An early Node 24 does not set it.
-if (import.meta.main !== false) {
+if (import.meta.main) {
   process.exitCode = await say(process.argv.slice(2)).catch((error: unknown) => {
     process.stderr.write(
       `${error instanceof Error ? error.message : String(error)}\nThe manual: npm run say -- --help\n`,

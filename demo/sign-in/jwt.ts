@@ -1,10 +1,10 @@
 // Tokens of the local sign-ins: a key pair, its public half as a JWK, and signing (RFC 7515, RFC 7517, RFC 7518).
-import { createHash, generateKeyPairSync, type JsonWebKey, type KeyObject, sign } from "node:crypto";
+import { createHash, generateKeyPairSync, type KeyObject, sign, type webcrypto } from "node:crypto";
 
 export interface TokenKey {
   readonly alg: "RS256" | "ES256";
   readonly kid: string;
-  readonly jwk: JsonWebKey;
+  readonly jwk: webcrypto.JsonWebKey & { readonly kid: string };
   readonly sign: (claims: Readonly<Record<string, unknown>>, typ?: string) => string;
 }
 

@@ -24,7 +24,7 @@ const nonHeapMb = 128;
  * After glibc has freed one large block, it lets each thread keep twice that size of free memory, such as the 15 MB
  * with which V8 optimizes the HTTP parser. Fixed thresholds turn that off. glibc reads them only when a process starts.
  */
-export const mallocDefaults: NodeJS.ProcessEnv = {
+const mallocDefaults: NodeJS.ProcessEnv = {
   MALLOC_MMAP_THRESHOLD_: String(mebibyte),
   MALLOC_TRIM_THRESHOLD_: String(mebibyte),
 };
@@ -65,7 +65,7 @@ export function heapFlags(limitBytes: number | null, existingFlags: string, user
 }
 
 /** Returns the flags that this process lacks. The operator's own flags, also those in NODE_OPTIONS, are kept. */
-export function missingHeapFlags(env: NodeJS.ProcessEnv, user: HeapUser): readonly string[] {
+function missingHeapFlags(env: NodeJS.ProcessEnv, user: HeapUser): readonly string[] {
   // Without a limit, this is 0 or a number larger than the machine's memory.
   const limit = process.constrainedMemory();
   const existingFlags = [...process.execArgv, env.NODE_OPTIONS ?? ""].join(" ");

@@ -47,7 +47,7 @@ export class WorkerClient {
     this.#options = options;
     this.#exited = new Promise((resolve) => worker.once("exit", () => resolve()));
     worker.on("message", (reply: WorkerReply) => this.#onReply(reply));
-    worker.on("error", (error) => this.#fail(`the database's thread failed: ${error.message}`));
+    worker.on("error", (error: Error) => this.#fail(`the database's thread failed: ${error.message}`));
     worker.on("exit", () => this.#fail("the database's thread has ended"));
   }
 

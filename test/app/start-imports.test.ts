@@ -22,7 +22,6 @@ const librariesOfEveryBot = [
   "canonicalize",
   "croner",
   "@prometheus-io/lezer-promql",
-  "temporal-polyfill",
   "diff",
   "jose/jws/compact/sign",
   "kysely",

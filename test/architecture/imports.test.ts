@@ -125,7 +125,6 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   "@simplewebauthn/": ["src/integrations/webauthn"],
   "oidc-provider": ["test"],
   "@zip.js/": ["src/audit/evidence/zip.ts", "src/integrations/system/git/archive.ts"],
-  "temporal-polyfill": ["src/core/time/zone.ts"],
   "@prometheus-io/": ["src/integrations/prometheus", "test"],
   croner: ["src/core/cron"],
   echarts: ["src/integrations/pictures", "bench"],

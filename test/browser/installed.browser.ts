@@ -1,7 +1,7 @@
 // Tests installing the program from a package and from a git URL, a rollback by each, and the start in a fresh clone.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -89,18 +89,14 @@ test("a package that was built here serves the demo where it is installed, by an
   await servesItsPage(t, folder, ["npx", "--no-install", "countersign", "demo"]);
 
   const older = emptyFolder(t);
-  await run("npm", ["install", "--no-audit", "--no-fund", `node-${process.platform}-${process.arch}@20.19.6`], {
+  await run("npm", ["install", "--no-audit", "--no-fund", `node-${process.platform}-${process.arch}@24.18.1`], {
     cwd: older,
     env,
   });
-  const node20 = join(older, "node_modules", ".bin", "node");
-  await servesItsPage(t, folder, [node20, join(folder, "node_modules", ".bin", "countersign"), "demo"]);
-  // Without the packages beside it there is no newer Node to hand over to.
-  const alone = emptyFolder(t);
-  cpSync(join(folder, "node_modules", "countersign"), alone, { recursive: true });
-  await assert.rejects(run(node20, [join(alone, "dist", "src", "cli.js"), "start"], { env }), {
+  const node24 = join(older, "node_modules", ".bin", "node");
+  await assert.rejects(run(node24, [join(folder, "node_modules", ".bin", "countersign"), "start"], { env }), {
     code: 1,
-    stderr: /^Countersign needs Node 24, this is 20\.19\.6.*\nInstall Node 24/,
+    stderr: /^Countersign needs Node 26 or newer, and this is 24\.18\.1/,
   });
 });
 

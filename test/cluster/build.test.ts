@@ -47,7 +47,7 @@ ${then}
   const calls = async () => (await readFile(join(directory, "calls"), "utf8")).trimEnd().split("\n");
 
   test("what is missing is built, and the next time it is taken as it is", async () => {
-    await fakeGo("go1.26.8");
+    await fakeGo("go1.27.5");
     const first = await programsFor(settings(), ["etcd", "kwok"]);
     assert.deepEqual([...first.keys()], ["etcd", "kwok"]);
     assert.equal((await calls()).length, 2);
@@ -57,7 +57,7 @@ ${then}
   });
 
   test("only what go.mod and go.sum pin is built, without C and with the release's version in it", async () => {
-    await fakeGo("go1.26.8");
+    await fakeGo("go1.27.5");
     await programsFor(settings(), ["kubectl"]);
     const [call = ""] = await calls();
     assert.match(call, /^build -mod=readonly -trimpath /);
@@ -66,7 +66,7 @@ ${then}
   });
 
   test("a build that fails leaves nothing to be used, and says what Go said", async () => {
-    await fakeGo("go1.26.8", "echo 'go: checksum mismatch' >&2; exit 1");
+    await fakeGo("go1.27.5", "echo 'go: checksum mismatch' >&2; exit 1");
     await assert.rejects(programsFor(settings(), ["etcd"]), {
       message: "building etcd v3.6.8 ended with code 1:\ngo: checksum mismatch",
     });
@@ -78,14 +78,14 @@ ${then}
   });
 
   test("two that start together build once", async () => {
-    await fakeGo("go1.26.8");
+    await fakeGo("go1.27.5");
     const [a, b] = await Promise.all([programsFor(settings(), ["etcd"]), programsFor(settings(), ["etcd"])]);
     assert.deepEqual(a, b);
     assert.equal((await calls()).length, 1);
   });
 
   test("the lock of a process that died holds nobody up", async () => {
-    await fakeGo("go1.26.8");
+    await fakeGo("go1.27.5");
     await mkdir(join(directory, "cache"));
     await writeFile(join(directory, "cache", "building"), "4194305\n"); // above the largest process id of Linux
     await programsFor(settings(), ["etcd"]);
@@ -105,7 +105,7 @@ ${then}
     const nothing = settings({ PATH: join(directory, "path") });
     await assert.rejects(programsFor(nothing, ["etcd", "metrics-server"]), {
       message:
-        "The test bed needs etcd, metrics-server, not built yet on this machine. Building takes Go 1.26.4 or newer, " +
+        "The test bed needs etcd, metrics-server, not built yet on this machine. Building takes Go 1.27.0 or newer, " +
         'and there is no "go" on the PATH. Install Go from https://go.dev/dl/ (or your system\'s packages) and run the ' +
         "command again, or set KUBEBUILDER_ASSETS to a directory that holds these programs, or set TEST_KUBECONFIG to " +
         "the kubeconfig of a running test cluster (see test/cluster/README.md).",
@@ -116,15 +116,15 @@ ${then}
     await fakeGo("go1.19.8");
     await assert.rejects(
       programsFor(settings(), ["etcd"]),
-      /Go 1\.26\.0 or newer, and the "go" on the PATH is go1\.19\.8\. /,
+      /Go 1\.27\.0 or newer, and the "go" on the PATH is go1\.19\.8\. /,
     );
   });
 
-  test("only for helm-controller may Go fetch a newer toolchain", async () => {
-    await fakeGo("go1.26.8", 'echo "$GOTOOLCHAIN" > "$out"');
+  test("Go fetches no other toolchain", async () => {
+    await fakeGo("go1.27.5", 'echo "$GOTOOLCHAIN" > "$out"');
     const built = await programsFor(settings(), ["etcd", "helm-controller"]);
     const toolchains = await Promise.all([...built.values()].map((path) => readFile(path, "utf8")));
-    assert.deepEqual(toolchains, ["local\n", "auto\n"]);
+    assert.deepEqual(toolchains, ["local\n", "local\n"]);
   });
 
   test("the cache is below the user's cache directory unless said otherwise", () => {

@@ -15,7 +15,7 @@ import {
   pinned,
 } from "./components.ts";
 import { withLock } from "./lock.ts";
-import { fetchingGo, findToolchain, isAtLeast, type Toolchain, toolchainSetting } from "./toolchain.ts";
+import { findToolchain, isAtLeast, type Toolchain } from "./toolchain.ts";
 
 /** Where each program of the test bed stands on this machine. */
 export type Binaries = Readonly<Record<ClusterComponent, string>>;
@@ -85,7 +85,7 @@ async function buildMissing(settings: BuildSettings, names: readonly ComponentNa
   const missing = places.filter((place) => !place.exists);
   if (missing.length === 0) return;
   const needed = missing
-    .map(({ component }) => (toolchainSetting(component.module) === "auto" ? fetchingGo : component.goVersion))
+    .map(({ component }) => component.goVersion)
     .reduce((a, b) => (isAtLeast(a, b) ? a : b));
   const programs = missing.map((place) => place.component.name);
   const toolchain = await findToolchain(needed, programs, settings.environment);
@@ -128,7 +128,7 @@ function runGo(
   component: PinnedComponent,
   settings: BuildSettings,
 ): Promise<void> {
-  const fixed = { CGO_ENABLED: "0", GOTOOLCHAIN: toolchainSetting(component.module), GOWORK: "off" };
+  const fixed = { CGO_ENABLED: "0", GOTOOLCHAIN: "local", GOWORK: "off" };
   return new Promise((resolve, reject) => {
     const child = spawn(toolchain.command, args, {
       cwd: component.moduleDirectory,

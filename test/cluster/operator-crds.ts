@@ -3,7 +3,6 @@ import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { toolchainSetting } from "./toolchain.ts";
 
 const run = promisify(execFile);
 
@@ -24,7 +23,7 @@ export async function directoryOfModule(folder: string, module: string): Promise
   const version = new RegExp(`${module} (v\\S+)`).exec(await readFile(join(pins, "go.mod"), "utf8"))?.[1] ?? "";
   const { stdout } = await run("go", ["mod", "download", "-json", `${module}@${version}`], {
     cwd: pins,
-    env: { ...process.env, GOTOOLCHAIN: toolchainSetting(folder), GOWORK: "off" },
+    env: { ...process.env, GOTOOLCHAIN: "local", GOWORK: "off" },
   });
   const { Dir, Sum } = JSON.parse(stdout) as { readonly Dir: string; readonly Sum: string };
   if (!(await readFile(join(pins, "go.sum"), "utf8")).split("\n").includes(`${module} ${version} ${Sum}`))

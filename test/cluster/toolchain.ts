@@ -7,16 +7,7 @@ const run = promisify(execFile);
 export type Toolchain = { readonly command: string; readonly version: string; readonly platform: string };
 
 /**
- * The value of GOTOOLCHAIN for a module under go/. helm-controller needs a newer Go than all the others. For it alone,
- * an older Go fetches the version that its go.mod names from the module proxy, checked like any module.
- */
-export const toolchainSetting = (module: string): "auto" | "local" => (module === "helm-controller" ? "auto" : "local");
-
-/** The first Go that can fetch another toolchain. */
-export const fetchingGo = "1.21.0";
-
-/**
- * The `go` on the PATH, if it is at least `needed` (such as `1.26.4`).
+ * The `go` on the PATH, if it is at least `needed` (such as `1.27.0`).
  * Throws a sentence for the person otherwise; `programs` are the ones that are wanted and not yet built.
  */
 export async function findToolchain(
@@ -41,7 +32,7 @@ export async function findToolchain(
   return { command: "go", version: found, platform: `${os}-${arch}` };
 }
 
-/** Whether a dotted version such as `1.26.8` is the same as or newer than another. Suffixes such as `rc1` count as 0. */
+/** Whether a dotted version such as `1.27.5` is the same as or newer than another. Suffixes such as `rc1` count as 0. */
 export function isAtLeast(version: string, min: string): boolean {
   const parts = (text: string) => text.split(".").map((part) => Number.parseInt(part, 10) || 0);
   const [have, want] = [parts(version), parts(min)];

@@ -53,7 +53,7 @@ const triedElsewhere = [
   "demo/slack/page.ts",
   "src/cli.ts",
   "src/cli/load-chunks.ts",
-  "src/cli/node-24.ts",
+  "src/cli/node-version.ts",
   "src/cli/plugin/files.ts",
   "src/plugin-kit/register.ts",
 ];

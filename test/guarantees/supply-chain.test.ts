@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { packagedNodes } from "../../src/cli/node-24.ts";
 
 interface Locked {
   readonly version?: string;
@@ -62,13 +61,9 @@ test("Guarantee (packages): Every dependency is pinned to one exact version", ()
   }
 });
 
-test("every library counts as bundled, so an install from a git URL fetches only Node beside the program", () => {
+test("every library counts as bundled, so an install from a git URL fetches nothing beside the program", () => {
   const fetched = installed.filter(([, { dev, inBundle }]) => !dev && !inBundle).map(([path]) => path);
-  assert.deepEqual(
-    fetched.toSorted(),
-    packagedNodes.map((file) => `node_modules/${file.split("/")[0]}`).toSorted(),
-    "Add a library with --save-bundle or --save-dev.",
-  );
+  assert.deepEqual(fetched, [], "Add a library with --save-bundle or --save-dev.");
 });
 
 test("the lock names no registry host", () => {

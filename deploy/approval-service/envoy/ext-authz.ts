@@ -1,5 +1,5 @@
 // Envoy's external authorization (HTTP) in front of MCP servers: a tool call passes once people have approved it.
-// It needs Node.js 24 and `npm install jose canonicalize`. See docs/integrations/approval-service.md.
+// It needs Node.js 26 and `npm install jose canonicalize`. See docs/integrations/approval-service.md.
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { text } from "node:stream/consumers";
 import { createRemoteJWKSet, jwtVerify } from "jose";
@@ -77,5 +77,5 @@ function hasOnly(value: unknown, keys: readonly string[]): boolean {
   return typeof value === "object" && value !== null && Object.keys(value).every((key) => keys.includes(key));
 }
 
-if (import.meta.main === undefined) throw new Error(`Node ${process.versions.node} is too old. Use a current Node 24.`);
+if (import.meta.main === undefined) throw new Error(`Node ${process.versions.node} is too old. Use Node 26.`);
 if (import.meta.main) extAuthz(process.env).listen(Number(process.env.PORT ?? 9002));

@@ -55,7 +55,7 @@ export async function listenForOperations(options: ListenOptions): Promise<Opera
         return void answerRequest(answers, message, log).then((response) => reply(message.id, response));
     }
   });
-  worker.on("error", (error) => log.error("health check thread crashed", { error }));
+  worker.on("error", (error: Error) => log.error("health check thread crashed", { error }));
   worker.on("exit", () => {
     started.resolve(null);
     // The supervisor then gets no answer and restarts the process, which is better than a false answer.

@@ -67,7 +67,7 @@ async function bundleWithEsbuild(source: string, imported: string): Promise<stri
     write: false,
     platform: "node",
     format: "esm",
-    target: "node24",
+    target: "node26",
     logLevel: "silent",
     // Libraries in CommonJS ask for Node's own modules by this name.
     banner: { js: "const require = process.getBuiltinModule;" },

@@ -1,6 +1,5 @@
 // Converts between timestamps and local time in IANA time zones, across daylight saving changes.
 // A wall time is what the zone's clocks show, in ms, as if it were UTC. An unknown zone throws RangeError.
-import { Temporal } from "temporal-polyfill";
 import { lruCache } from "../lru-cache.ts";
 import { minuteMs } from "./duration.ts";
 
@@ -31,7 +30,7 @@ export function isZone(zone: string): boolean {
   }
 }
 
-/** A bot that uses only UTC never loads the library. An invalid time still goes there, and throws. */
+/** UTC needs no conversion. An invalid time still goes to Temporal, which throws. */
 const isPlainUtc = (ms: number, zone: string): boolean =>
   zoneId(zone) === "UTC" && !Number.isNaN(new Date(ms).getTime());
 

@@ -26,8 +26,6 @@ interface Approved {
   readonly execution: ExecutionContext | undefined;
 }
 
-type Sending = Required<Parameters<Effect["send"]>>;
-
 export function podCommandEffect(approved: Approved): Effect {
   const { deps, id } = approved;
   return {
@@ -46,7 +44,7 @@ export function podCommandEffect(approved: Approved): Effect {
 async function send(
   approved: Approved,
   deadlineMs: number,
-  checkBeforeSend: Sending[2],
+  checkBeforeSend: () => Promise<Refusal | null>,
 ): Promise<SendOutcome | Refusal> {
   const { deps, id, change, execution } = approved;
   const command = findPodCommand([change]);

@@ -73,21 +73,23 @@ export function redisClient(
 ): RedisClient {
   const { kind, nodes, master, db, login, sentinelLogin, tls } = address;
   const retry = (times: number): number => backoffMs(times, { firstMs: 100, maxMs: 2_000 });
-  const common: RedisOptions = {
+  const common = {
     ...overrides,
     ...loginOptions(login),
     ...(tls === null ? {} : { tls }),
     db,
+    // With RESP3, a server could move the client to another address, and some proxies don't speak it.
+    protocol: 2,
     lazyConnect: true,
     connectTimeout: connectWithinMs,
     keepAlive: 10_000,
     retryStrategy: retry,
     // After a failover the old master is a replica that takes no writes.
     reconnectOnError: (error) => (error.message.startsWith("READONLY") ? 2 : false),
-  };
+  } satisfies RedisOptions;
   if (kind === "cluster") {
     const { enableOfflineQueue = true } = overrides;
-    const options: ClusterOptions = {
+    const options = {
       lazyConnect: true,
       enableOfflineQueue,
       // If this check finds the cluster down, `connect()` never settles, and a worker that reconnects waits forever.
@@ -96,7 +98,7 @@ export function redisClient(
       redisOptions: common,
       // Connect by name, since certificates are issued for names.
       ...(tls === null ? {} : { dnsLookup: (host, done) => done(null, host) }),
-    };
+    } satisfies ClusterOptions;
     return new Cluster([...nodes], options);
   }
   if (kind === "single") return new Redis({ ...common, ...nodes[0] });

@@ -1,7 +1,7 @@
 // Argo CD, against the library versions of ../k8s, so that Go compiles those only once.
 module countersign.test/bed/argo-cd
 
-go 1.26.3
+go 1.27.0
 
 godebug default=go1.26
 

@@ -1,7 +1,7 @@
 // The controller of Argo Rollouts, against the library versions of ../k8s, so that Go compiles those only once.
 module countersign.test/bed/argo-rollouts
 
-go 1.26.1
+go 1.27.0
 
 godebug default=go1.26
 

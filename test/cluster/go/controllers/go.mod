@@ -1,7 +1,7 @@
 // cert-manager and External Secrets, against the library versions of ../k8s. ../../controllers.ts builds them.
 module countersign.test/bed/controllers
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/cert-manager/cert-manager v1.21.1

@@ -1,7 +1,7 @@
 // Flux's source and kustomize controllers, against the versions of client-go and its libraries in ../k8s, so that Go compiles those only once.
 module countersign.test/bed/flux
 
-go 1.26.1
+go 1.27.0
 
 tool (
 	github.com/fluxcd/kustomize-controller

@@ -1,4 +1,4 @@
-// Flux's helm-controller. It needs a newer Go and newer Kubernetes libraries than ../flux, so it shares nothing that is compiled.
+// Flux's helm-controller. It needs newer Kubernetes libraries than ../flux, so it shares nothing that is compiled.
 // Tidy it with `go mod tidy -e`: a module that only its own tests import may be missing.
 module countersign.test/bed/helm-controller
 

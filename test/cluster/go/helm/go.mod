@@ -1,7 +1,7 @@
 // Helm as a Go tool: the chart in deploy/helm is linted and rendered by the program that people install it with.
 module countersign.test/bed/helm
 
-go 1.26.0
+go 1.27.0
 
 tool helm.sh/helm/v4/cmd/helm
 

@@ -1,7 +1,7 @@
 // Jaeger, for the tests of trace search. The module keeps the numbers of Jaeger 1: v1.75.0 holds Jaeger 2.12.
 module countersign.test/bed/jaeger
 
-go 1.26.3
+go 1.27.0
 
 tool github.com/jaegertracing/jaeger/cmd/jaeger
 

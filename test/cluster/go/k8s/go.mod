@@ -2,7 +2,7 @@
 // does not exist, so each is replaced by its published version. etcd is the one that k8s.io/apiserver requires.
 module countersign.test/bed/k8s
 
-go 1.26.0
+go 1.27.0
 
 godebug default=go1.26
 

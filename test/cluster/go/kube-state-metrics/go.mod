@@ -1,7 +1,7 @@
 // kube-state-metrics, against the library versions of ../k8s, so that Go compiles those only once.
 module countersign.test/bed/kube-state-metrics
 
-go 1.26.0
+go 1.27.0
 
 godebug default=go1.26
 

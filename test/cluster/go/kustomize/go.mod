@@ -1,7 +1,7 @@
 // Kustomize for the image, against the versions of its libraries in ../k8s, so that Go compiles those only once.
 module countersign.test/bed/kustomize
 
-go 1.26.0
+go 1.27.0
 
 tool sigs.k8s.io/kustomize/kustomize/v5
 

@@ -1,7 +1,7 @@
 // The fake kubelets. A module of its own, so that nothing here raises a version that Kubernetes was tested with.
 module countersign.test/bed/kwok
 
-go 1.26.0
+go 1.27.0
 
 tool sigs.k8s.io/kwok/cmd/kwok
 

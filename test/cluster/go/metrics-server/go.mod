@@ -1,7 +1,7 @@
 // The resource metrics API. A module of its own, so that nothing here raises a version that Kubernetes was tested with.
 module countersign.test/bed/metrics-server
 
-go 1.26.4
+go 1.27.0
 
 tool sigs.k8s.io/metrics-server/cmd/metrics-server
 

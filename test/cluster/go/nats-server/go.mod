@@ -1,7 +1,7 @@
 // A current NATS server, for the tests of operators.
 module countersign.test/bed/nats-server
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/nats-io/nats-server/v2
 

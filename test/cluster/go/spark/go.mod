@@ -1,7 +1,7 @@
 // The Spark Operator and its CRDs. It does not compile with the library versions of ../k8s, so it has its own.
 module countersign.test/bed/spark
 
-go 1.26.3
+go 1.27.0
 
 tool github.com/kubeflow/spark-operator/v2/cmd/operator
 

@@ -1,7 +1,7 @@
 // VictoriaLogs, for the tests of log search.
 module countersign.test/bed/victoria-logs
 
-go 1.26.5
+go 1.27.0
 
 tool github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs
 
