@@ -73,7 +73,7 @@ export async function playStep(session: Session, step: Step): Promise<void> {
 
 /** Right after its start the bot asks people to try again, so this does. */
 async function typeUntilLoaded(session: Session, step: Typed): Promise<void> {
-  for (const end = Date.now() + answerTimeoutMs; ; ) {
+  for (const end = Date.now() + answerTimeoutMs; ;) {
     await type(session, step);
     const lines = session.transcript.takeNew();
     if (Date.now() > end || !lines.some((line) => line.includes(stillLoading))) return session.print(lines);

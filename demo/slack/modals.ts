@@ -8,8 +8,7 @@ import type { Obj, ViewRecord } from "./records.ts";
 const MAX_STACK = 3;
 
 export type Placed =
-  | { readonly kind: "placed"; readonly view: ViewRecord }
-  | { readonly kind: "no"; readonly code: string };
+  { readonly kind: "placed"; readonly view: ViewRecord } | { readonly kind: "no"; readonly code: string };
 
 export interface Modals {
   readonly stackOf: (user: string) => readonly ViewRecord[];

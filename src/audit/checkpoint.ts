@@ -18,8 +18,7 @@ export function signCheckpoint(input: { readonly size: number; readonly root: Bu
 }
 
 export type OpenedCheckpoint =
-  | { readonly kind: "genuine"; readonly checkpoint: Checkpoint }
-  | { readonly kind: "bad"; readonly why: string };
+  { readonly kind: "genuine"; readonly checkpoint: Checkpoint } | { readonly kind: "bad"; readonly why: string };
 
 /** Returns the note's checkpoint if it belongs to this log and is signed by its key; otherwise returns the reason. */
 export function openCheckpoint(note: string, verifier: Verifier): OpenedCheckpoint {

@@ -90,7 +90,7 @@ async function readFingerprint(send: Send): Promise<string | null> {
 async function tryDecrypting(send: Send, key: Uint8Array): Promise<ReadonlySet<boolean>> {
   const results = new Set<boolean>();
   for (const { sql, opens } of encryptedRows)
-    for (let after: string | null = ""; after !== null && results.size < 2; ) {
+    for (let after: string | null = ""; after !== null && results.size < 2;) {
       const [read]: readonly StatementResult[] = await send([{ sql, params: [after, pageSize] }]);
       const rows = (read?.rows ?? []).map(({ id, sealed }) => ({ id: String(id), sealed: String(sealed) }));
       for (const { id, sealed } of rows) results.add(opens(id, sealed, key));

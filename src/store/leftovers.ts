@@ -148,7 +148,7 @@ async function dropDigests(transaction: Transaction, before: number, limit: numb
 /** Digests of people who have had nothing waiting since `before`. There is one row per person, so all are scanned. */
 async function oldDigests(database: Database, before: number, limit: number): Promise<readonly string[]> {
   const old: string[] = [];
-  for (let after = ""; old.length < limit; ) {
+  for (let after = ""; old.length < limit;) {
     const quiet = database.selectFrom("digests").selectAll().where("quiet", "=", 1).where("user_id", ">", after);
     const rows = (await quiet.orderBy("user_id").limit(pageSize).execute()).map(toSentDigest);
     const found = rows.filter(({ openedAt, pingedAt }) => Math.max(openedAt, pingedAt) < before);

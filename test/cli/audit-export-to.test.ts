@@ -144,7 +144,7 @@ test("S3 takes nothing by a wrong secret, and what is said holds none", async (t
 /** Octet counting, RFC 6587 3.4.1. */
 function messagesIn(stream: Buffer): readonly string[] {
   const messages: string[] = [];
-  for (let at = 0; at < stream.length; ) {
+  for (let at = 0; at < stream.length;) {
     const space = stream.indexOf(32, at);
     const length = Number(stream.subarray(at, space).toString());
     messages.push(stream.subarray(space + 1, space + 1 + length).toString("utf8"));

@@ -84,9 +84,7 @@ async function buildMissing(settings: BuildSettings, names: readonly ComponentNa
   const places = await placesOf(names, settings.environment);
   const missing = places.filter((place) => !place.exists);
   if (missing.length === 0) return;
-  const needed = missing
-    .map(({ component }) => component.goVersion)
-    .reduce((a, b) => (isAtLeast(a, b) ? a : b));
+  const needed = missing.map(({ component }) => component.goVersion).reduce((a, b) => (isAtLeast(a, b) ? a : b));
   const programs = missing.map((place) => place.component.name);
   const toolchain = await findToolchain(needed, programs, settings.environment);
   settings.say(

@@ -65,7 +65,12 @@ export function storeContract(name: string, open: OpenForTest): void {
     "a timed edit keeps values that are absent or empty, is replaced by its id, and can be removed",
     async (store) => {
       const fields = [{ path: ["data", "a"], after: "" }];
-      const object = { cluster: "prod", namespace: "shop", name: "flags", kind: { kind: "ConfigMap", singular: "configmap", group: "" } };
+      const object = {
+        cluster: "prod",
+        namespace: "shop",
+        name: "flags",
+        kind: { kind: "ConfigMap", singular: "configmap", group: "" },
+      };
       const edit = { id: requestId("1"), object, fields, endsAt: null } as unknown as TimedEdit;
       await store.transact((tx) => tx.timedEdits.put(edit));
       await store.transact((tx) => tx.timedEdits.put({ ...edit, endsAt: now }));

@@ -105,7 +105,7 @@ test("F3: no forged, replayed, retried or misdated request has an effect, and ho
     statuses.set(status, (statuses.get(status) ?? 0) + 1);
   };
   const share = honest / attempts;
-  for (let sent = 0, asked = 0; sent < attempts; ) {
+  for (let sent = 0, asked = 0; sent < attempts;) {
     const some = Array.from({ length: Math.min(40, attempts - sent) }, () => attack(chance, genuine, signingSecret));
     sent += some.length;
     const honestOnes = Array.from({ length: Math.round(sent * share) - asked }, (_, index) => ask(index));

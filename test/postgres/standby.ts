@@ -46,7 +46,7 @@ export async function demandStandby(primary: Server): Promise<void> {
 }
 
 async function until(server: Server, question: string): Promise<void> {
-  for (const end = Date.now() + attachedWithinMs; (await sql(server.url, question)).length === 0; ) {
+  for (const end = Date.now() + attachedWithinMs; (await sql(server.url, question)).length === 0;) {
     if (Date.now() > end) throw new Error(`the standby did not attach: ${question}`);
     await pause(50);
   }

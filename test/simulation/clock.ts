@@ -12,7 +12,7 @@ interface Timer {
 const maxTurns = 5_000;
 
 async function settle(): Promise<void> {
-  for (let turns = 0; turns < maxTurns; ) {
+  for (let turns = 0; turns < maxTurns;) {
     await nextTurn();
     const pending = process.getActiveResourcesInfo();
     if (pending.includes("Immediate")) turns += 1;

@@ -6,7 +6,7 @@ export function readCsv(csv: string): (string | null)[][] {
   const field = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n)/y;
   const rows: (string | null)[][] = [];
   let row: (string | null)[] = [];
-  for (field.lastIndex = 1; field.lastIndex < csv.length; ) {
+  for (field.lastIndex = 1; field.lastIndex < csv.length;) {
     const [, quoted, bare, end] = field.exec(csv) ?? assert.fail(`row ${rows.length} is malformed`);
     row.push(quoted === undefined ? bare || null : withoutGuards(quoted.replaceAll('""', '"')));
     if (end === ",") continue;

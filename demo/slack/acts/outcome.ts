@@ -50,8 +50,7 @@ export function responseUrl(inside: SlackContext, user: string, channel: string,
 }
 
 export type Lookup<T> =
-  | { readonly kind: "seen"; readonly value: T }
-  | { readonly kind: "no"; readonly outcome: ActOutcome };
+  { readonly kind: "seen"; readonly value: T } | { readonly kind: "no"; readonly outcome: ActOutcome };
 
 export function lookUpUser(inside: SlackContext, id: string): Lookup<User> {
   const user = inside.state.users.get(id);

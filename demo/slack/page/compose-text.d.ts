@@ -5,8 +5,7 @@ export interface Named {
 }
 
 export type Intent =
-  | { readonly kind: "nothing" | "say" | "command" }
-  | { readonly kind: "refused"; readonly message: string };
+  { readonly kind: "nothing" | "say" | "command" } | { readonly kind: "refused"; readonly message: string };
 
 export function fromWire(wire: string, named: Named): string;
 export function intentOf(

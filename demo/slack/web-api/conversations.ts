@@ -15,8 +15,7 @@ const kindNames: Readonly<Record<string, ChannelKind>> = {
 const readScopes = { public: "channels:read", private: "groups:read", im: "im:read", mpim: "mpim:read" } as const;
 
 type Kinds =
-  | { readonly kind: "kinds"; readonly kinds: readonly ChannelKind[] }
-  | { readonly kind: "no"; readonly reply: Obj };
+  { readonly kind: "kinds"; readonly kinds: readonly ChannelKind[] } | { readonly kind: "no"; readonly reply: Obj };
 
 /** The kinds of conversation asked for; each needs its own scope. */
 function kindsOf(inside: SlackContext, args: Obj): Kinds {

@@ -31,8 +31,7 @@ interface Share {
 }
 
 type Shares =
-  | { readonly kind: "shares"; readonly shares: readonly Share[] }
-  | { readonly kind: "no"; readonly reply: Obj };
+  { readonly kind: "shares"; readonly shares: readonly Share[] } | { readonly kind: "no"; readonly reply: Obj };
 
 function sharesOf(inside: SlackContext, args: Obj): Shares {
   const ids = [textOf(args.channel_id), ...textOf(args.channels).split(",")].filter((id) => id !== "");

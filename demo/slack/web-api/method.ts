@@ -48,8 +48,7 @@ export const anyScope = (verb: "read" | "history"): readonly string[] =>
 export const writeScopes: readonly string[] = ["channels:manage", "groups:write", "im:write", "mpim:write"];
 
 export type ChannelLookup =
-  | { readonly kind: "found"; readonly channel: Channel }
-  | { readonly kind: "no"; readonly reply: Obj };
+  { readonly kind: "found"; readonly channel: Channel } | { readonly kind: "no"; readonly reply: Obj };
 
 const notFound: ChannelLookup = { kind: "no", reply: no("channel_not_found") };
 

@@ -24,8 +24,7 @@ export interface Expression {
 
 export type Outcome = boolean | { readonly failed: string };
 export type ReadExpression =
-  | { readonly kind: "expression"; readonly expression: Expression }
-  | { readonly kind: "bad"; readonly message: string };
+  { readonly kind: "expression"; readonly expression: Expression } | { readonly kind: "bad"; readonly message: string };
 
 /** An expression too long to read at a glance should be several rules. The limits also bound parsing time. */
 const maxExpressionLength = 500;

@@ -55,7 +55,7 @@ interface FoundRequest {
 async function* findRequests(list: ListRecords, question: AuditQuestion) {
   const terms = parseTerms(question.words);
   const seen = new Set<RequestId>();
-  for (let beforeSeq: number | undefined, isLast = false; !isLast; ) {
+  for (let beforeSeq: number | undefined, isLast = false; !isLast;) {
     const page = await list(pageFilter(terms, question, beforeSeq));
     const fresh = new Map<RequestId, number>();
     for (const { request, at } of ((await question.shown?.(page)) ?? page).toReversed()) {

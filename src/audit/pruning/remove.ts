@@ -49,7 +49,7 @@ async function removeRecords({ store, tree }: Removal, numbers: readonly number[
   const [first = 0, last = first] = [numbers.at(0), numbers.at(-1)];
   const selected = new Set(numbers);
   const lines: StoredLine[] = [];
-  for (let after = first - 1; after < last; ) {
+  for (let after = first - 1; after < last;) {
     const stored = await store.audit.lines({ afterSeq: after, limit: Math.min(500, last - after) });
     if (stored.length === 0) break;
     lines.push(...stored.filter(({ seq, line }) => selected.has(seq) && prunedSeq(line) === null));

@@ -85,7 +85,7 @@ async function* oldRecords(
   if (retention.recordsMs === null) return;
   const before = now - retention.recordsMs;
   let batch: StoredLine[] = [];
-  for (let after = reading.after(-1); ; ) {
+  for (let after = reading.after(-1); ;) {
     const { chosen, last, isLast } = await readPage(context, after, { going, before });
     for (const line of chosen) batch.push(line);
     if (batch.length > 0 && (isLast || batch.length >= maxRecords)) {

@@ -33,7 +33,7 @@ export async function openRereadable(file: string, directory: string): Promise<R
   const initialStamp = await fileStamp();
   return {
     async *bytes() {
-      for (let position = 0; ; ) {
+      for (let position = 0; ;) {
         const { buffer, bytesRead } = await handle.read({ buffer: Buffer.allocUnsafe(64 * 1024), position });
         if ((await fileStamp()) !== initialStamp)
           throw new BackupRefused(`${file} changed while it was read.`, "Wait until it is whole, then try again.");

@@ -62,7 +62,7 @@ async function callPatiently(
   let wasLost = false;
   let said: string | null = null;
 
-  for (let waitedMs = 0; ; ) {
+  for (let waitedMs = 0; ;) {
     const answer = await callOnce(credentials, message, abort);
     wasLost ||= answer.kind === "no-answer" && answer.isLost;
     if (!("isTemporary" in answer)) return { answer, wasLost };

@@ -18,7 +18,7 @@ export async function editFile<T>(
   read: (text: string) => T | Refusal,
 ): Promise<T | Refusal> {
   const interrupt = terminal.catchInterrupt();
-  for (let refused: string | null = null; ; ) {
+  for (let refused: string | null = null; ;) {
     const failure = await runEditor(file, terminal.env);
     if (failure !== null || interrupt.aborted)
       return refuse("bad-value", `The editor ${failure ?? "was interrupted"}, so nothing was requested.`, "");

@@ -8,7 +8,7 @@ export function readLimited(file: string, maxBytes = 16 * mebibyte): Buffer {
   const descriptor = openSync(file, "r");
   try {
     const chunks: Buffer[] = [];
-    for (let size = 0; size <= maxBytes; ) {
+    for (let size = 0; size <= maxBytes;) {
       const chunk = Buffer.allocUnsafe(65_536);
       const length = readSync(descriptor, chunk);
       if (length === 0) return Buffer.concat(chunks);

@@ -54,7 +54,7 @@ function splitPiece(piece: Piece): readonly Piece[] {
 /** Cuts after a separator where there is one, and never inside a surrogate pair. */
 function splitText(text: string, separator: string): readonly string[] {
   const chunks: string[] = [];
-  for (let from = 0; from < text.length; ) {
+  for (let from = 0; from < text.length;) {
     const window = text.slice(from, from + maxPieceSize);
     const isLast = from + window.length === text.length;
     const length = isLast

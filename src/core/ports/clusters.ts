@@ -344,14 +344,7 @@ export interface WorkloadRow {
 }
 
 export type WorkloadHealth =
-  | "healthy"
-  | "progressing"
-  | "degraded"
-  | "stuck"
-  | "paused"
-  | "scaled-to-zero"
-  | "no-endpoints"
-  | "port-mismatch";
+  "healthy" | "progressing" | "degraded" | "stuck" | "paused" | "scaled-to-zero" | "no-endpoints" | "port-mismatch";
 
 export interface PodCounts {
   readonly total: number;

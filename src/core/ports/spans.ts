@@ -2,15 +2,7 @@
 import type { RequestId } from "../ids.ts";
 
 type SpanName =
-  | "command"
-  | "vote"
-  | "button"
-  | "plan"
-  | "preview"
-  | "write"
-  | "execution"
-  | "verification"
-  | "recovery";
+  "command" | "vote" | "button" | "plan" | "preview" | "write" | "execution" | "verification" | "recovery";
 
 interface SpanInfo {
   readonly name: SpanName;

@@ -22,13 +22,7 @@ export type BriefPart = (typeof briefParts)[number];
  * `not-measured`: it ran, and nothing shows what came of it. `helped-in-part`: fewer requests fail, but still too many.
  */
 export type AttemptOutcome =
-  | "helped"
-  | "helped-in-part"
-  | "did-not-help"
-  | "made-worse"
-  | "failed"
-  | "pending"
-  | "not-measured";
+  "helped" | "helped-in-part" | "did-not-help" | "made-worse" | "failed" | "pending" | "not-measured";
 
 /** A change that ran during an incident. It is kept with the incident, since requests are pruned earlier. */
 export interface Attempt {

@@ -67,7 +67,7 @@ function findBlock(text: string, lineStart: number, indent: number | null): Exte
 /** The end of the lines after `from` that are indented deeper than `indent`, or are items of a list at that column. */
 export function blockEnd(text: string, from: number, indent: number): number {
   let end = nextMatch(/\n/g, text, from);
-  for (let line = end; line < text.length; ) {
+  for (let line = end; line < text.length;) {
     const spaces = matchAt(/[ \t\r]*/y, text, line + 1).length;
     const first = line + 1 + spaces;
     const isEmpty = first >= text.length || text[first] === "\n";

@@ -22,7 +22,7 @@ export function scanShellLine(text: string): ShellLine | Refusal {
   const words: ShellWord[] = [];
   let [isInWord, hasLineEnded] = [false, false];
   let found: string | null = null;
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     piece.lastIndex = at;
     const [typed] = piece.exec(text) ?? [];
     if (typed === undefined) return refuseOpenQuote(text, at);

@@ -65,7 +65,7 @@ async function applyRest(execution: ExecutionContext, request: Request, run: Run
   const end = request.plan.changes.length;
   let current = request;
 
-  for (let index = 0; index < end; ) {
+  for (let index = 0; index < end;) {
     const known = findStep(current, index);
     if (known === undefined && mustWait(index)) return { kind: "waits", request: current, index };
 

@@ -117,7 +117,7 @@ function ignoreError({ log }: Deps, { id }: Request): (error: unknown) => void {
 /** Repeats if the card was posted again meanwhile, so that the last recorded message is the last one sent. */
 async function syncCard(deps: Deps, request: Request): Promise<void> {
   const key = cardKey(request);
-  for (let before: string | null = null; ; ) {
+  for (let before: string | null = null; ;) {
     const sent = await deps.store.outbox.sent(key);
     if (sent === null && request.state === "pending") return refreshCard(deps, request, null);
     if (sent === null || sent.ts === before) return;

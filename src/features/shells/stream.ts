@@ -92,7 +92,7 @@ function forwardSize({ connection, deps, signal }: Session, pod: PodTerminal, re
 
   const sendLatest = async (): Promise<void> => {
     isSending = true;
-    for (let sent = null; sent !== connection.size && !signal.aborted; ) {
+    for (let sent = null; sent !== connection.size && !signal.aborted;) {
       sent = connection.size;
       recorder.resize(sent);
       pod.resize(sent);

@@ -26,8 +26,7 @@ export interface Repository {
 }
 
 type PostResult =
-  | { readonly kind: "done"; readonly status: number; readonly body: Json }
-  | Exclude<JsonAnswer, { kind: "answer" }>;
+  { readonly kind: "done"; readonly status: number; readonly body: Json } | Exclude<JsonAnswer, { kind: "answer" }>;
 
 /** GitHub lists 100 a page, and 1,000 runs for a filter. */
 const perPage = 100;

@@ -4,8 +4,7 @@ import { threadEnv } from "../../core/async/thread-env.ts";
 import type { CalendarEvents, TimeRange } from "./events.ts";
 
 export type CalendarResult =
-  | ({ readonly kind: "read" } & CalendarEvents)
-  | { readonly kind: "failed"; readonly why: string };
+  ({ readonly kind: "read" } & CalendarEvents) | { readonly kind: "failed"; readonly why: string };
 
 const deadlineMs = 5_000;
 

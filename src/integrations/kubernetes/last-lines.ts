@@ -34,7 +34,7 @@ export class LastLines {
   }
 
   add(chunk: Uint8Array): void {
-    for (let from = 0; from < chunk.length; ) {
+    for (let from = 0; from < chunk.length;) {
       const end = chunk.indexOf(lineBreak, from) + 1;
       this.#append(chunk.subarray(from, end || chunk.length));
       this.#isOpen = end === 0;

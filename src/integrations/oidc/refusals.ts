@@ -136,7 +136,7 @@ function formatSdkError({ code, words, claim, attribute }: SdkErrorParts): strin
 
 function causeChain(error: unknown): readonly unknown[] {
   const chain: unknown[] = [];
-  for (let cause = error; cause !== undefined && cause !== null && chain.length < 6; ) {
+  for (let cause = error; cause !== undefined && cause !== null && chain.length < 6;) {
     chain.push(cause);
     cause = cause instanceof Error ? cause.cause : undefined;
   }

@@ -102,8 +102,7 @@ function watch(client: SocketModeClient, log: Log): SlackSocket {
 }
 
 type SocketNotice =
-  | { readonly kind: "hello"; readonly count: number | null }
-  | { readonly kind: "goodbye"; readonly reason: string };
+  { readonly kind: "hello"; readonly count: number | null } | { readonly kind: "goodbye"; readonly reason: string };
 
 /** The SDK parses every message again, so only a possible `hello` or `disconnect` is parsed here. */
 const mayBeNotice = (text: string): boolean =>

@@ -38,7 +38,7 @@ function findCauseSpan(span: StoredSpan, all: readonly StoredSpan[]): StoredSpan
   // A span that is its own ancestor is bad data, and must not cause an endless loop.
   const seen = new Set<StoredSpan>();
   let cause = span;
-  for (let next: StoredSpan | undefined = span; next !== undefined && !seen.has(next); ) {
+  for (let next: StoredSpan | undefined = span; next !== undefined && !seen.has(next);) {
     cause = next;
     seen.add(cause);
     const { id, hasFailed, tookMs } = cause;

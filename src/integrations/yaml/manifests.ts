@@ -73,8 +73,7 @@ function startWorker(): Worker {
 }
 
 type Outcome<T> =
-  | { readonly kind: "answer"; readonly answer: T }
-  | { readonly kind: "lost"; readonly refusal: Refusal };
+  { readonly kind: "answer"; readonly answer: T } | { readonly kind: "lost"; readonly refusal: Refusal };
 
 function sendJob<T>(worker: Worker, job: Job): Promise<Outcome<T>> {
   const deadlineMs = parseDeadlineMs(job.text, job.limits);

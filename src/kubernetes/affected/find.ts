@@ -61,7 +61,7 @@ export async function findAffected(reader: Reader, change: PreviewedChange): Pro
     const further = await directlyAffected(reader, { ...found, cluster, kind, states: live ? [live.object] : [] });
     return (further ?? []).map((next) => (isHidden && next.live === undefined ? { ...next, isHidden } : next));
   };
-  for (let level = direct.filter(isNew); level.length > 0; )
+  for (let level = direct.filter(isNew); level.length > 0;)
     level = (await mapConcurrently(level, maxConcurrentLists, follow)).flat().filter(isNew);
   return [...all.values()];
 }

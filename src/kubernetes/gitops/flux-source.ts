@@ -69,7 +69,7 @@ export function appsFedBy(
   // The inputs of an ExternalArtifact are in another controller's objects, so any source may feed it.
   const isFed = (input: FluxName): boolean => input.kind === "ExternalArtifact" || fed.has(formatFluxName(input));
   const active = all.filter((item) => at(item, "spec", "suspend") !== true);
-  for (let size = 0; size < fed.size; ) {
+  for (let size = 0; size < fed.size;) {
     size = fed.size;
     for (const item of active) if (inputNames(item).some(isFed)) fed.add(fluxKey(item));
   }

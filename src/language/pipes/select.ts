@@ -61,7 +61,7 @@ export async function findMatches(
   const findAll = (pattern: RE2JS, text: string): readonly string[] => {
     const matcher = pattern.matcher(text);
     const found: string[] = [];
-    for (let from = 0; from < text.length && steps <= maxSteps && matcher.find(from); ) {
+    for (let from = 0; from < text.length && steps <= maxSteps && matcher.find(from);) {
       const match = matcher.group(1);
       if (match) found.push(match);
       from = matcher.end(1) + (match ? 0 : 1);

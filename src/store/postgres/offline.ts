@@ -19,7 +19,7 @@ type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
  * connection per page, so that a slow reader holds no transaction open.
  */
 export async function* storedLinesOn(options: Options, from = 0): AsyncGenerator<string> {
-  for (let after = from - 1; ; ) {
+  for (let after = from - 1; ;) {
     const page = await withOwnConnection(options, (client) => readPage(client, after));
     if (page.lines.length === 0) return;
     yield* page.lines;

@@ -158,7 +158,7 @@ test("a busy, healthy database raises no alarm", async (t) => {
     await once(bench, "exit");
   });
   await until(shop.adminUrl, "EXISTS (SELECT FROM pgbench_history)");
-  for (let withWaits = 0; withWaits < 5; ) {
+  for (let withWaits = 0; withWaits < 5;) {
     assert.equal(bench.exitCode, null);
     const { titles, state } = await examine(shop);
     assert.deepEqual([titles, state.unseen], [[], []]);

@@ -16,7 +16,7 @@ const stillFor = 8;
 /** Resolves when the log has not grown for a while. */
 export async function waitUntilQuiet(testEnv: TestEnv): Promise<void> {
   let last = -1;
-  for (let still = 0; still < stillFor; ) {
+  for (let still = 0; still < stillFor;) {
     const records = (await findBot(join(testEnv.directory, "data")))?.status.records ?? -1;
     still = records === last ? still + 1 : 0;
     last = records;

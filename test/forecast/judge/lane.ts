@@ -39,7 +39,7 @@ function randomFor(...parts: readonly (string | number)[]): SeededRandom {
 
 export async function playLane(bed: Bed, lane: string, count: number, report: (result: Result) => void): Promise<void> {
   let harmful = 0;
-  for (let step = 0; step < count; ) {
+  for (let step = 0; step < count;) {
     const application = `${lane}-${step}`;
     let state = await buildApplication(bed.api, bed.waits, randomFor(application), application);
     if (!isHealthy(state)) throw new Error(`${application} did not come up healthy: ${describePods(state)}`);

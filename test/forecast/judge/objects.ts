@@ -61,7 +61,7 @@ export function referenceTo(owner: JsonObject): JsonObject {
 /** Its controller, the controller of that, and so on. */
 export function controllersOf(state: State, object: JsonObject): State {
   const found: JsonObject[] = [];
-  for (let current = object; ; ) {
+  for (let current = object; ;) {
     const reference = listAt(current, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
     const owner = state.find((one) => uidOf(one) === at(reference, "uid"));
     if (owner === undefined || found.includes(owner)) return found;

@@ -27,7 +27,7 @@ export function parseMarkdownInline(text) {
     if (plain !== "") nodes.push({ kind: "text", text: plain });
     plain = "";
   };
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const found = pieceAt(text, at, hopeless);
     if (found === null) {
       const escaped = text[at] === "\\" && /[!-/:-@[-`{-~]/.test(text[at + 1] ?? "");

@@ -69,7 +69,7 @@ export function findJsonError(text: string): SyntaxProblem | null {
     return isThere;
   };
   const problem = (message: string): SyntaxProblem => ({ offset, message });
-  for (let expected: Expected = "value", isEmpty = false; ; ) {
+  for (let expected: Expected = "value", isEmpty = false; ;) {
     skip(space);
     const mayClose = isEmpty || expected === "next";
     isEmpty = false;

@@ -43,7 +43,7 @@ export async function sortDeletions(
   const listDeleted = (): readonly Live[] => candidates.filter((live) => reasons.get(live) === null);
 
   // An object that stays may be the user of another one.
-  for (let count = -1; count !== listDeleted().length; ) {
+  for (let count = -1; count !== listDeleted().length;) {
     const deleted = listDeleted();
     count = deleted.length;
     const writes = [...written, ...deleted.map(toDeletion)];

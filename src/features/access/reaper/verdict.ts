@@ -15,8 +15,7 @@ export interface GrantObject {
 }
 
 export type Verdict =
-  | { readonly kind: "lives"; readonly until: number }
-  | { readonly kind: "over"; readonly because: string };
+  { readonly kind: "lives"; readonly until: number } | { readonly kind: "over"; readonly because: string };
 
 /** Only whole seconds are accepted, so that all programs read the value alike. */
 const secondsPattern = /^([1-9]\d{0,9})s$/;

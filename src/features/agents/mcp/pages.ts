@@ -37,7 +37,7 @@ export function splitByBytes(text: string, bytes: number): readonly string[] {
   if (Buffer.byteLength(text) <= bytes) return [text];
   const all = Buffer.from(text);
   const cut: string[] = [];
-  for (let from = 0; from < all.length; ) {
+  for (let from = 0; from < all.length;) {
     let to = Math.min(from + bytes, all.length);
     // In UTF-8 the later bytes of a character are 10xxxxxx.
     while (((all[to] ?? 0) & 0xc0) === 0x80) to -= 1;

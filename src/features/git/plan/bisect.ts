@@ -25,7 +25,7 @@ export async function bisect<T extends object>(
   for (let next = byId.get(to); next !== undefined && heads.length < byId.size; next = byId.get(next.parents[0]))
     heads.unshift(next);
   let first: FoundCommit<T> | null = null;
-  for (let [low, high] = [0, heads.length]; low < high; ) {
+  for (let [low, high] = [0, heads.length]; low < high;) {
     const middle = Math.floor((low + high) / 2);
     const commit = heads[middle];
     const found = commit === undefined ? null : await look(commit.id);

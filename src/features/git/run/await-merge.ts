@@ -35,7 +35,7 @@ export async function awaitMerge(
   const startedAt = clock.now();
   const watch: QueueWatch = { execution };
   const budget = openPollBudget(run);
-  for (let tries = 0; !signal.aborted; ) {
+  for (let tries = 0; !signal.aborted;) {
     const request = await storedRequest(run);
     const polled = awaitsMerge(request)
       ? await pollPullRequest(watch, run, request, budget)

@@ -64,7 +64,7 @@ export async function awaitSync(
     replacement,
     fetchedAt: new Map(),
   };
-  for (const startedAt = clock.now(); isSynced !== true; ) {
+  for (const startedAt = clock.now(); isSynced !== true;) {
     const request = await storedRequest(run);
     suspended.clear();
     const polled = await pollApps(context, request);

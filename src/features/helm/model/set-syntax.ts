@@ -29,7 +29,7 @@ const unescapeText = (text: string): string => text.replaceAll(/\\(.)/gs, "$1");
 
 export function parsePairs(text: string): readonly Pair[] | Malformed {
   const pairs: Pair[] = [];
-  for (let rest = text; rest !== "" || pairs.length === 0; ) {
+  for (let rest = text; rest !== "" || pairs.length === 0;) {
     const malformed = (problem: string): Malformed => ({ part: pairs.length + 1, problem });
     const [typedKey] = keyPattern.exec(rest) ?? [];
     if (typedKey === undefined) return malformed(String.raw`is not KEY=VALUE. Write a comma inside a value as \,`);

@@ -9,8 +9,7 @@ import { repeatedFailures } from "../../../kubernetes/health/signs.ts";
 import { formatScope } from "../model/format.ts";
 
 export type Health =
-  | { readonly kind: "healthy"; readonly message: string }
-  | { readonly kind: "unhealthy" | "gone" | "unknown" };
+  { readonly kind: "healthy"; readonly message: string } | { readonly kind: "unhealthy" | "gone" | "unknown" };
 
 const overviewScope = ({ namespace }: WatchScope): OverviewScope =>
   namespace === null ? { kind: "cluster" } : { kind: "namespace", namespace };

@@ -55,7 +55,7 @@ export function createFrameReader(events: FrameEvents): (chunk: Buffer) => void 
   const isControl = (): boolean => start.readUInt8(0) >= 0x80;
   const frameBytes = (): number => headerBytes + (position < headerBytes ? 0 : start.readUIntBE(5, 3));
   return (chunk) => {
-    for (let from = 0; from < chunk.length; ) {
+    for (let from = 0; from < chunk.length;) {
       const part = chunk.subarray(from, from + frameBytes() - position);
       if (position < start.length) part.copy(start, position);
       if (position >= headerBytes && !isControl()) events.onData(start.readUInt32BE(0), part);

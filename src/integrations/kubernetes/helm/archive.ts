@@ -36,7 +36,7 @@ export async function listFiles(archive: Uint8Array): Promise<readonly ArchivedF
 function filesInTar(tar: Buffer): readonly ArchivedFile[] | null {
   const files: ArchivedFile[] = [];
   let longName: string | null = null;
-  for (let offset = 0; offset + blockSize <= tar.length && files.length <= maxFiles; ) {
+  for (let offset = 0; offset + blockSize <= tar.length && files.length <= maxFiles;) {
     const header = tar.subarray(offset, offset + blockSize);
     if (header.every((byte) => byte === 0)) break;
     const digits = fieldText(header.subarray(124, 136)).trim();
@@ -70,7 +70,7 @@ function entryName(header: Buffer): string {
 /** Returns "" if there is no path, and null for records that change where a file's data lies. */
 function paxPath(data: Buffer): string | null {
   let path = "";
-  for (let offset = 0; offset < data.length; ) {
+  for (let offset = 0; offset < data.length;) {
     const length = Number.parseInt(data.toString("latin1", offset, offset + 20), 10);
     const [, key, value = ""] = /^\d+ ([^=]+)=(.*)\n$/s.exec(data.toString("utf8", offset, offset + length)) ?? [];
     if (key === undefined || key === "size" || key.startsWith("GNU.sparse")) return null;

@@ -130,7 +130,7 @@ function addAliases(trace: Trace, visits: readonly Visit[]): void {
         : { name: listGivenNames(query)[at] ?? target.name ?? defaultName(target.val), value: target.val },
     ),
   );
-  for (let added = true; added; )
+  for (let added = true; added;)
     added = aliases.map(({ name, value }) => add(trace.sources, name, findSources(value, trace))).includes(true);
 }
 

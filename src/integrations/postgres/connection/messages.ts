@@ -33,7 +33,7 @@ export function createMessageReader(sink: MessageSink): (chunk: Buffer) => void 
   let message: Buffer | null = null;
   let [filled, missing] = [0, 0];
   return (chunk) => {
-    for (let offset = 0; offset < chunk.length; ) {
+    for (let offset = 0; offset < chunk.length;) {
       if (filled < headerBytes) {
         const copied = chunk.copy(header, filled, offset);
         [filled, offset] = [filled + copied, offset + copied];

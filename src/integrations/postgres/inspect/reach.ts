@@ -19,7 +19,7 @@ export async function followUses(session: Session, named: readonly NamedUse[], f
   const relations = new Map<string, Relation>();
   const seen = new Set<string>();
   const [tables, causes, steps]: [SqlTable[], string[], Step[]] = [[], [], []];
-  for (let level = named; level.length > 0; ) {
+  for (let level = named; level.length > 0;) {
     const unknown = level.map(({ id }) => id).filter((id) => !relations.has(id));
     const found = unknown.length === 0 ? [] : await select<Relation>(session, relationsQuery, unknown);
     for (const relation of found) relations.set(relation.id, format === 2 ? relation : asInOlderPlan(relation));

@@ -7,8 +7,7 @@ import type { SlackSession } from "../connect.ts";
 import { type Failure, isOutage, toFailure } from "../failure.ts";
 
 export type RetryDecision =
-  | { readonly kind: "later"; readonly inMs: number }
-  | { readonly kind: "drop"; readonly reason: string };
+  { readonly kind: "later"; readonly inMs: number } | { readonly kind: "drop"; readonly reason: string };
 
 /** Codes that no retry changes. Source: docs.slack.dev/reference/methods, chat.* and conversations.open. */
 const finalCodes: Readonly<Record<string, string>> = {

@@ -72,7 +72,7 @@ export class HeldChannels {
     await this.#store.notePost?.(channelId, failure);
     // An outage has its own alert, and no notice would get through.
     if (isOutage(failure)) return;
-    for (let isFull = true; isFull; ) {
+    for (let isFull = true; isFull;) {
       const page = await this.#store.after(hold.reportedId, pageSize);
       const rows = page.rows.filter(({ to }) => to.channelId === channelId);
       if (rows.length > 0) await this.#store.held?.({ channelId, lookupError: isShared ? null : why }, rows);

@@ -83,7 +83,7 @@ export class WaitingRows {
   async #readNew(): Promise<void> {
     const refused = new Set(this.#refused);
     this.#refused.clear();
-    for (let isFull = true; isFull && !this.#isTooMany; ) {
+    for (let isFull = true; isFull && !this.#isTooMany;) {
       const { rows, lastId } = await this.#store.after(this.#lastId, pageSize);
       // A restored database gives out ids again.
       if (lastId < this.#lastId) return this.forget();

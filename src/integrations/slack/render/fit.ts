@@ -94,7 +94,7 @@ function fitByTruncating(message: WithoutLists, budget: RenderBudget): Fitted {
 
   // A binary search for the most parts that fit.
   let blocks: readonly KnownBlock[] = renderParts([notice], budget.place);
-  for (let [low, high] = [0, fixedParts.length]; low <= high; ) {
+  for (let [low, high] = [0, fixedParts.length]; low <= high;) {
     const count = Math.floor((low + high) / 2);
     const rendered = renderFirst(count);
     if (rendered === null) high = count - 1;

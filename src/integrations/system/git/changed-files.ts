@@ -33,7 +33,7 @@ export async function changedFiles(
   const [folders, kept, missing]: [CachedEntry[], ChangedTree["kept"][number][], TreeEntry[]] = [[], [], []];
   const wholeFolders = new Map<CachedTree, Set<string>>();
   let calls = 0;
-  for (let level = [rootEntry(commit)]; level.length > 0; ) {
+  for (let level = [rootEntry(commit)]; level.length > 0;) {
     calls += level.length;
     if (calls + missing.length > maxChanges) return null;
     checkTime();

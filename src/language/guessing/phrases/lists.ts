@@ -50,7 +50,7 @@ const hasOnlyTarget = ({ after, segment }: Item): boolean => segment.values.leng
 function pairValues(all: readonly Item[]): readonly Item[] | null {
   const paired: Item[] = [];
   const hasObject = all.some(({ segment }) => segment.target.length > 0 && !segment.isPlace);
-  for (let index = 0; index < all.length; ) {
+  for (let index = 0; index < all.length;) {
     const isNamed = ({ segment }: Item): boolean => segment.target.length > 0 && !(hasObject && segment.isPlace);
     const withTarget = takeWhile(all.slice(index), isNamed);
     const targetless = takeWhile(all.slice(index + withTarget.length), (item) => !isNamed(item));

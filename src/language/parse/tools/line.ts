@@ -26,9 +26,7 @@ export interface Line {
  * does that anyway, and null if it can't.
  */
 export type FlagRule =
-  | string
-  | ((value: string) => string | null)
-  | { readonly kind: "implied" | "harmless" | "waiting" };
+  string | ((value: string) => string | null) | { readonly kind: "implied" | "harmless" | "waiting" };
 
 type FlagRules = Readonly<Record<string, FlagRule>>;
 

@@ -19,8 +19,7 @@ export interface SignIn {
 type Answer = { readonly kind: "answer"; readonly status: number; readonly body: JsonObject };
 /** `status` is 0 if no answer came. */
 export type Reply =
-  | Answer
-  | ((Refused | Unknown) & { readonly status: number; readonly body: JsonObject; readonly isTooLarge?: true });
+  Answer | ((Refused | Unknown) & { readonly status: number; readonly body: JsonObject; readonly isTooLarge?: true });
 export type Ask = (request: JsonRequest & { readonly signal: AbortSignal }) => Promise<Reply>;
 
 export interface Platform extends Network {

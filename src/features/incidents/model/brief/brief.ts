@@ -91,9 +91,7 @@ export type BriefChanges =
   | { readonly kind: "withheld" };
 
 export type BriefCause =
-  | { readonly kind: "likely"; readonly text: string }
-  | { readonly kind: "unknown" }
-  | { readonly kind: "withheld" };
+  { readonly kind: "likely"; readonly text: string } | { readonly kind: "unknown" } | { readonly kind: "withheld" };
 
 interface BriefTried {
   /** Oldest first. */
