@@ -1,7 +1,7 @@
 // Tests how the policy decides the objects that a write affects.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findBlockingFreeze } from "../../src/approvals/freezes/manual-freezes.ts";
 import { checkBreakGlassScope } from "../../src/approvals/policy/break-glass.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
@@ -28,7 +28,7 @@ const freezeOf = (match) => ({
   window: { kind: "between", from: 0, until: 9e15 },
 });
 
-test("Guarantee (policy): What denies or asks approvals for an object also holds for a write that affects it", () => {
+test("Guarantee (policy): What denies or asks approvals for an object also holds for a write that affects it", async () => {
   const [names, namespaces, labels] = [
     ["a", "b", "ab"],
     ["x", "y"],
@@ -58,7 +58,7 @@ test("Guarantee (policy): What denies or asks approvals for an object also holds
     for (const { requirement } of whole.kind === "approvals" ? typed : [])
       assert.ok(requirement === undefined || requirementCovers(whole.requirement, requirement));
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test("affected objects count in no limit, and permit nothing", () => {

@@ -1,7 +1,7 @@
 // Property tests of policy decisions for agents, on policies that try to favour them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findBlockingFreeze } from "../../src/approvals/freezes/manual-freezes.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
@@ -94,7 +94,7 @@ const client = fc.constantFrom("claude", "cursor");
 const by = (agent: string, asked: Question): Question => ({ ...asked, who: { ...asked.who, agent } });
 const often = { numRuns: runs(2_000) };
 
-test("Guarantee (agents): An agent never has more permissions than its user, and never needs fewer or weaker approvals", () => {
+test("Guarantee (agents): An agent never has more permissions than its user, and never needs fewer or weaker approvals", async () => {
   const rank = { allow: 0, approvals: 1, deny: 2 };
   const law = fc.property(
     policy,
@@ -115,10 +115,10 @@ test("Guarantee (agents): An agent never has more permissions than its user, and
       }
     },
   );
-  fc.assert(law, often);
+  await fc.assert(law, often);
 });
 
-test("Guarantee (agents): An agent's change always needs an approval, and is denied if agents are not configured", () => {
+test("Guarantee (agents): An agent's change always needs an approval, and is denied if agents are not configured", async () => {
   const law = fc.property(policy, question, client, (rules, asked, agent) => {
     const its = decidePolicy(rules, by(agent, asked));
     if (asked.verbKind === "change") assert.notEqual(its.kind, "allow");
@@ -128,10 +128,10 @@ test("Guarantee (agents): An agent's change always needs an approval, and is den
     const { agents: _, ...without } = rules;
     assert.equal(decidePolicy(without, by(agent, asked)).kind, "deny");
   });
-  fc.assert(law, { numRuns: runs(1_000) });
+  await fc.assert(law, { numRuns: runs(1_000) });
 });
 
-test("Guarantee (agents): An incident never reduces the approvals that an agent's request needs", () => {
+test("Guarantee (agents): An incident never reduces the approvals that an agent's request needs", async () => {
   const relaxing = makeRule(
     "p0",
     { incident: ["P0"] },
@@ -149,7 +149,7 @@ test("Guarantee (agents): An incident never reduces the approvals that an agent'
     if (person.kind === "approvals" && person.powers?.isUsed === true) relaxed += 1;
     assert.deepEqual(decidePolicy(rules, by(agent, inside)), decidePolicy(rules, by(agent, outside)));
   });
-  fc.assert(law, { numRuns: runs(500) });
+  await fc.assert(law, { numRuns: runs(500) });
   assert.ok(relaxed > 0, "people's requests are relaxed");
 });
 
@@ -159,7 +159,7 @@ function forPeople({ agent = false, if: condition, ...rest }: Match): Match {
   return holds ? rest : { ...rest, verbs: ["none"] };
 }
 
-test("Guarantee (agents): Policy settings for agents change no decision about a person's own request", () => {
+test("Guarantee (agents): Policy settings for agents change no decision about a person's own request", async () => {
   const outcome = ({ because: _, ...decision }: Decision) => decision;
   const law = fc.property(policy, question, ({ agents, ...rules }, asked) => {
     const before = {
@@ -170,5 +170,5 @@ test("Guarantee (agents): Policy settings for agents change no decision about a 
     const now = decidePolicy({ ...rules, ...(agents && { agents }) }, asked);
     assert.deepEqual(outcome(now), outcome(decidePolicy(before, asked)));
   });
-  fc.assert(law, { numRuns: runs(1_000) });
+  await fc.assert(law, { numRuns: runs(1_000) });
 });

@@ -1,7 +1,7 @@
 // Tests conditions on who receives access: a denial also covers grants, and an unknown beneficiary is refused.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { explain } from "../../src/approvals/policy/explain.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { toQuestion } from "../../src/approvals/policy/question.ts";
@@ -157,7 +157,7 @@ test("whoever is the asker by any of their ids is no other person who gains", ()
   assert.equal(toQuestion({ ...asked, beneficiary: contractor }).beneficiary, contractor);
 });
 
-test("law: nothing that is refused for an asker is let by naming somebody who gains", () => {
+test("law: nothing that is refused for an asker is let by naming somebody who gains", async () => {
   const group = fc.constantFrom("staff", "contractors", "ops").map(asGroupName);
   const groups = fc.uniqueArray(group, { maxLength: 2 });
   const match = fc.record({ groups, subjects: fc.constantFrom(undefined, ["U2"], ["https://idp#U1"]) });
@@ -172,7 +172,7 @@ test("law: nothing that is refused for an asker is let by naming somebody who ga
     );
   const anybody = fc.constantFrom(staff, contractor, stranger, person("U5", ["ops"]));
   const strength = { allow: 0, approvals: 1, deny: 2 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(rule, { minLength: 1, maxLength: 5 }), anybody, anybody, (rules, who, gains) => {
       const named = rules.map((one, index) => ({ ...one, name: `r${index}` }));
       assert.ok(strength[decided(named, who, gains).kind] >= strength[decided(named, who).kind]);

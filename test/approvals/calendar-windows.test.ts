@@ -1,7 +1,7 @@
 // Tests calendar windows against a minute-by-minute check, across daylight saving changes and time zones.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { calendarWindows } from "../../src/approvals/freezes/calendar-windows.ts";
 import { isOnCalendar } from "../../src/approvals/freezes/freeze.ts";
 import { freezeTimesOf, upcomingWindows, windowZone } from "../../src/approvals/freezes/freeze-times.ts";
@@ -12,7 +12,7 @@ const dateOf = (ahead: number): string => new Date(first + ahead * day).toISOStr
 /** Clocks change on 25 October in Berlin and on 1 November in New York; in Santiago they change at midnight. */
 const zones = ["Europe/Berlin", "America/New_York", "America/Santiago", "Asia/Tokyo", "Pacific/Auckland", "UTC"];
 
-test("a moment is in one of the windows exactly when it is a day of one of the calendars", () => {
+test("a moment is in one of the windows exactly when it is a day of one of the calendars", async () => {
   const run = fc
     .tuple(fc.nat(20), fc.nat(3))
     .map(([from, long]) => ({ from: dateOf(from), until: dateOf(from + long) }));
@@ -21,7 +21,7 @@ test("a moment is in one of the windows exactly when it is a day of one of the c
     zone: fc.constantFrom(...zones),
     days: fc.array(run, { minLength: 1, maxLength: 4 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(calendar, { minLength: 1, maxLength: 3 }),
       fc.integer({ min: 0, max: 25 * 48 }),

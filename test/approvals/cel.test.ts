@@ -1,7 +1,7 @@
 // Tests CEL conditions: errors at load, evaluation limits, and that an error never allows anything.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { constantResult } from "../../src/approvals/cel/constant.ts";
 import { readExpression } from "../../src/approvals/cel/expression.ts";
 import { testedGroups } from "../../src/approvals/cel/groups.ts";
@@ -194,7 +194,7 @@ describe("what is not known is not made up", () => {
     }
   });
 
-  test("law: an expression that fails never lets, whatever else it says", () => {
+  test("law: an expression that fails never lets, whatever else it says", async () => {
     const parts = [
       "verb == 'rollback'",
       "args.nope == 'x'",
@@ -207,7 +207,7 @@ describe("what is not known is not made up", () => {
     const expression = fc
       .array(fc.constantFrom(...parts), { minLength: 1, maxLength: 5 })
       .chain((drawn) => fc.constantFrom(" && ", " || ").map((sign) => drawn.map((one) => `(${one})`).join(sign)));
-    fc.assert(
+    await fc.assert(
       fc.property(expression, (text) => {
         const match = { if: { expression: text, zone: "UTC" } };
         const asked = makeQuestion();

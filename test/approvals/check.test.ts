@@ -1,7 +1,7 @@
 // Tests that the findings of the policy check at load agree with the policy's decisions.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { needProblems } from "../../src/approvals/lint/need.ts";
 import { pairProblems } from "../../src/approvals/lint/pairs.ts";
@@ -56,9 +56,9 @@ function outcomes(rules: readonly Rule[]): readonly unknown[] {
 }
 
 describe("rules that never count", () => {
-  test("law: taking away a rule that is said never to count changes no decision", () => {
+  test("law: taking away a rule that is said never to count changes no decision", async () => {
     let found = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(rulesOf, (rules) => {
         for (const { path } of unreachableRuleProblems(rules)) {
           found += 1;
@@ -75,8 +75,8 @@ describe("rules that never count", () => {
   });
 });
 
-test("law: the order of rules never matters", () => {
-  fc.assert(
+test("law: the order of rules never matters", async () => {
+  await fc.assert(
     fc.property(rulesOf, (rules) => {
       const kinds = (list: readonly Rule[]) => outcomes(list).map((outcome) => (outcome as readonly unknown[])[0]);
       assert.deepEqual(kinds([...rules].reverse()), kinds(rules));

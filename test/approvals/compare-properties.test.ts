@@ -1,7 +1,7 @@
 // Reads the sentences about random policy changes as a person would, and holds them to the policy engine.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expandQuestion } from "../../src/approvals/policy/implied.ts";
 import { matchRule } from "../../src/approvals/policy/match-rule.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
@@ -166,8 +166,8 @@ test("Guarantee (policy): Each stated effect of a policy change is real, and a c
     added: fc.array(rule, { maxLength: 1 }),
   });
   const seen = { stated: 0, easier: 0, unknown: 0 };
-  const requests = fc.sample(request, 200);
-  const property = fc.asyncProperty(file, edit, async (old, { more, at, removed, added }) => {
+  const requests = await fc.sample(request, 200);
+  const property = fc.property(file, edit, async (old, { more, at, removed, added }) => {
     const offered = { ...old, ...more, rules: old.rules.toSpliced(at, removed, ...added) };
     const configs = [toConfig(old), toConfig(offered)] as const;
     const { effects, text } = await readChange(...configs);

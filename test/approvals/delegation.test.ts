@@ -1,7 +1,7 @@
 // Tests delegated groups: when a delegate's vote counts, and for whom.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LifecycleContext } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
@@ -193,8 +193,8 @@ function canBeMet(slots: readonly (readonly string[])[], voters: readonly Voter[
   );
 }
 
-test("with lent rights too the answer is exact, whatever the order of votes", () => {
-  fc.assert(
+test("with lent rights too the answer is exact, whatever the order of votes", async () => {
+  await fc.assert(
     fc.property(
       fc.array(leaf, { minLength: 1, maxLength: 3 }),
       fc.tuple(voter(0), voter(1), voter(2), voter(3)),

@@ -1,7 +1,7 @@
 // Tests that the description of a freeze matches the decision, for its window and its time conditions.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { freezeSchedule } from "../../src/approvals/freezes/freeze-schedule.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import type { Match } from "../../src/core/policy/match.ts";
@@ -70,13 +70,13 @@ describe("a freeze with a condition on the time", () => {
   for (const [name, one, now, says] of cases) test(name, () => assert.equal(course(one, now), says));
 });
 
-test("law: while a freeze is told to be in force, it stops a change, and at no other time", () => {
+test("law: while a freeze is told to be in force, it stops a change, and at no other time", async () => {
   const places = [makePlace({ environment: "production", kind: "deployment.apps" })];
   const rules = [makeRule("all", {}, { kind: "allow" })];
   const conditions = [quarterEnd, "now.hour < 7 || now.hour > 20", "now.weekday in ['sat', 'sun'] && now.minute >= 30"];
   const one = fc.constantFrom(...conditions.map((expression) => freeze({ if: { expression, zone } })));
   const moment = fc.integer({ min: Date.parse("2026-01-01"), max: Date.parse("2027-12-31") });
-  fc.assert(
+  await fc.assert(
     fc.property(one, moment, (frozen, now) => {
       const isStopped = (at: number) =>
         decidePolicy(makePolicy(rules, [frozen]), makeQuestion({ places, now: at })).kind === "deny";

@@ -1,7 +1,7 @@
 // Tests that approvals are accepted only in the approvers' hours, and that stopping works at any time.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { formatNextOpening } from "../../src/approvals/quorum/format-opening.ts";
@@ -60,7 +60,7 @@ describe("when approvals are taken", () => {
     assert.match(formatNextOpening(never, start), /never/);
   });
 
-  test("law: the next opening is open, and nothing before it is", () => {
+  test("law: the next opening is open, and nothing before it is", async () => {
     const drawn = fc.record({
       days: fc.subarray([1, 2, 5, 7], { minLength: 1 }),
       from: fc.constantFrom(0, 90, 150, 600, 1_380),
@@ -69,7 +69,7 @@ describe("when approvals are taken", () => {
     });
     const sets = fc.array(fc.array(drawn, { minLength: 1, maxLength: 2 }), { minLength: 1, maxLength: 2 });
     const moments = fc.nat({ max: 366 * 24 * 4 }).map((quarter) => utc("2026-01-01T00:00") + quarter * 15 * minute);
-    fc.assert(
+    await fc.assert(
       fc.property(sets, moments, (of, now) => {
         const hours = of.map((set) => set.map((one) => window(one.days, one.from, one.until, one.zone)));
         const opens = nextOpening(hours, now);

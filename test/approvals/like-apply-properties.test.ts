@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkBreakGlassScope } from "../../src/approvals/policy/break-glass.ts";
 import { ruleDemandingUndo } from "../../src/approvals/policy/demands-undo.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
@@ -120,7 +120,7 @@ test("six verbs are like apply, and two of them restart their target", () => {
   );
 });
 
-test("Guarantee (policy): Unless a rule spells it out, a command such as “set env” is never easier than the same “apply”", () => {
+test("Guarantee (policy): Unless a rule spells it out, a command such as “set env” is never easier than the same “apply”", async () => {
   const seen = new Set<string>();
   const property = fc.property(policy, situation, fc.constantFrom(...editing), (one, given, action) => {
     const [question, apply] = [asVerb(action, given), asApply(given)];
@@ -130,11 +130,11 @@ test("Guarantee (policy): Unless a rule spells it out, a command such as “set 
     if (decision.kind !== "deny" && ruleDemandingUndo(one, apply) !== null)
       assert.notEqual(ruleDemandingUndo(one, question), null);
   });
-  fc.assert(property, { numRuns: runs(4_000) });
+  await fc.assert(property, { numRuns: runs(4_000) });
   assert.equal(seen.size, 3);
 });
 
-test("Guarantee (policy): What restricts a restart or the replicas also restricts a new variable, limit, setting or bound", () => {
+test("Guarantee (policy): What restricts a restart or the replicas also restricts a new variable, limit, setting or bound", async () => {
   const reaching = editing.filter(({ name }) => name !== "expand" && name !== "patch");
   const property = fc.property(policy, situation, fc.constantFrom(...reaching), (one, given, action) => {
     const args = { ...given.args, target: targetOf(given) };
@@ -146,7 +146,7 @@ test("Guarantee (policy): What restricts a restart or the replicas also restrict
     if (older.kind === "deny" && older.code === "no-rule" && action.name !== "set config") return;
     assert.ok(isAtLeastAsHard(decidePolicy(one, asVerb(action, given)), older));
   });
-  fc.assert(property, { numRuns: runs(3_000) });
+  await fc.assert(property, { numRuns: runs(3_000) });
 });
 
 test("Guarantee (policy): What restricts apply, or a verb whose effect a patch has, restricts the patch, by the labels before and after", async () => {
@@ -164,17 +164,17 @@ test("Guarantee (policy): What restricts apply, or a verb whose effect a patch h
       if (decision.kind === "deny" && decision.code === "no-rule" && older.verb !== "apply") return;
       assert.ok(isAtLeastAsHard(decidePolicy(one, patch), decision), `${older.verb}: ${JSON.stringify(patch.args)}`);
     });
-    fc.assert(property, { numRuns: runs(150) });
+    await fc.assert(property, { numRuns: runs(150) });
   }
 });
 
-test("break-glass that does not spell out the verb covers it only where it covers the same apply", () => {
+test("break-glass that does not spell out the verb covers it only where it covers the same apply", async () => {
   const property = fc.property(match, situation, fc.constantFrom(...editing), (when, given, action) => {
     const section = { match: makeMatch(when), exceptRisks: [] } as unknown as BreakGlass;
     if (checkBreakGlassScope(section, asVerb(action, given), "") === null)
       assert.equal(checkBreakGlassScope(section, asApply(given), ""), null);
   });
-  fc.assert(property, { numRuns: runs(1_500) });
+  await fc.assert(property, { numRuns: runs(1_500) });
 });
 
 test("under each release's example policy, no such verb is easier than the same apply", () => {

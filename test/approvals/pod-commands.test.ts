@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { allowingRules, mayEverUse, mayNeedApprovals } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { requirementCovers } from "../../src/approvals/policy/steps.ts";
@@ -296,9 +296,9 @@ const olderRules = fc
     drawn.map(([match, does, back], at) => makeRule(`r${at}`, match, does, back ? `r${at - back}` : null)),
   );
 
-test("no policy that lacks the word permits it, and with the word each of its restrictions holds", () => {
+test("no policy that lacks the word permits it, and with the word each of its restrictions holds", async () => {
   const { policy } = load(configText([named, free]));
-  fc.assert(
+  await fc.assert(
     fc.property(olderRules, fc.constantFrom(flush, written), (rules, question) => {
       assert.equal(decidePolicy({ ...policy, rules }, question).kind, "deny");
       const decision = decidePolicy({ ...policy, rules: [...rules, ...policy.rules] }, question);

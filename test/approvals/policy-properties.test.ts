@@ -1,7 +1,7 @@
 // Property tests of the whole policy language: a restriction never allows more, and rule order never matters.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { stricterRequirement } from "../../src/approvals/policy/strictest.ts";
 import { isNamedByNeed, solveNeed } from "../../src/approvals/quorum/quorum.ts";
@@ -133,8 +133,8 @@ function meetsBoth(strict: Requirement, loose: Requirement): void {
   assert.ok(isNamedByNeed(strict.need, [asGroupName("a")]) || isNamedByNeed(strict.need, [asGroupName("b")]));
 }
 
-test("law: one more rule that restricts never makes a decision weaker, whatever the rule asks", () => {
-  fc.assert(
+test("law: one more rule that restricts never makes a decision weaker, whatever the rule asks", async () => {
+  await fc.assert(
     fc.property(rules, question, match, restriction, (list, asked, asks, restricts) => {
       // An approvals rule also lets; only where something lets already does it restrict alone.
       const before = decidePolicy(makePolicy(list), asked);
@@ -145,8 +145,8 @@ test("law: one more rule that restricts never makes a decision weaker, whatever 
   );
 });
 
-test("law: a limit on a rule never makes a decision weaker", () => {
-  fc.assert(
+test("law: a limit on a rule never makes a decision weaker", async () => {
+  await fc.assert(
     fc.property(rules, question, (list, asked) => {
       const without = list.map(({ limits: _, ...rule }) => rule);
       isNoWeaker(decidePolicy(makePolicy(without), asked), decidePolicy(makePolicy(list), asked));
@@ -155,8 +155,8 @@ test("law: a limit on a rule never makes a decision weaker", () => {
   );
 });
 
-test("law: the order of rules never matters", () => {
-  fc.assert(
+test("law: the order of rules never matters", async () => {
+  await fc.assert(
     fc.property(rules, question, (list, asked) => {
       const forth = decidePolicy(makePolicy(list), asked);
       const back = decidePolicy(makePolicy([...list].reverse()), asked);
@@ -168,8 +168,8 @@ test("law: the order of rules never matters", () => {
   );
 });
 
-test("law: what a person may do unlinked, they may do linked; signing in never takes anything away", () => {
-  fc.assert(
+test("law: what a person may do unlinked, they may do linked; signing in never takes anything away", async () => {
+  await fc.assert(
     fc.property(rules, question, (list, asked) => {
       const as = (assurance: Question["who"]["assurance"]) =>
         decidePolicy(makePolicy(noIf(list)), { ...asked, who: { ...asked.who, assurance } });
@@ -187,8 +187,8 @@ function noIf(list: readonly Rule[]): readonly Rule[] {
   });
 }
 
-test("law: stricter means the same in any order and any grouping, and meets each", () => {
-  fc.assert(
+test("law: stricter means the same in any order and any grouping, and meets each", async () => {
+  await fc.assert(
     fc.property(requirement, requirement, requirement, (a, b, c) => {
       const one = stricterRequirement(stricterRequirement(a, b), c);
       for (const other of [

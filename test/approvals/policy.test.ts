@@ -1,7 +1,7 @@
 // Tests policy decisions: the strictest rule wins in every scope.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isInForce } from "../../src/approvals/freezes/freeze.ts";
 import { explain } from "../../src/approvals/policy/explain.ts";
 import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
@@ -127,13 +127,13 @@ describe("all rules that match combine, and the strictest wins", () => {
     });
   });
 
-  test("Guarantee (policy): A new rule never weakens the policy, unless it names the rule that it replaces", () => {
+  test("Guarantee (policy): A new rule never weakens the policy, unless it names the rule that it replaces", async () => {
     const places = fc.array(
       fc.constantFrom("shop", "payments", "kube-system").map((namespace) => makePlace({ namespace })),
       { minLength: 1, maxLength: 3 },
     );
     const extra = fc.constantFrom(deny, needs(1, "a"), needs(2, "b"));
-    fc.assert(
+    await fc.assert(
       fc.property(places, extra, (asked, effect) => {
         const question = makeQuestion({ places: asked });
         const before = decidePolicy(policy, question);
@@ -199,7 +199,7 @@ describe("conditions", () => {
     );
   });
 
-  test("law: stars match as a slow search does", () => {
+  test("law: stars match as a slow search does", async () => {
     const text = fc.stringMatching(/^[ab*]{0,6}$/);
     const slow = (p: string, v: string): boolean =>
       p === ""
@@ -208,11 +208,11 @@ describe("conditions", () => {
           ? slow(p.slice(1), v) || (v !== "" && slow(p, v.slice(1)))
           : p[0] === v[0] && slow(p.slice(1), v.slice(1));
     const value = fc.stringMatching(/^[ab]{0,8}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(text, value, (p, v) => matchesWildcard(p, v) === slow(p, v)),
       { numRuns: 2_000 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         text,
         text,

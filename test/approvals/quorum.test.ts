@@ -1,7 +1,7 @@
 // Tests the quorum solver against a brute-force search of all vote assignments.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bothNeeds } from "../../src/approvals/quorum/both-needs.ts";
 import { couldEverMeet, countAlternatives } from "../../src/approvals/quorum/feasibility.ts";
 import { isNamedByNeed, solveNeed, type Voter } from "../../src/approvals/quorum/quorum.ts";
@@ -34,16 +34,16 @@ const voters: fc.Arbitrary<Voter[]> = fc.array(
 const voter = (name: string, ...of: string[]): Voter => ({ human: asHumanId(name), groups: of.map(asGroupName) });
 
 describe("the quorum is solved exactly", () => {
-  test("law: met exactly when some assignment of people to slots meets it", () => {
-    fc.assert(
+  test("law: met exactly when some assignment of people to slots meets it", async () => {
+    await fc.assert(
       fc.property(needs, voters, (need, people) => solveNeed(need, people).met === meets(need, people)),
       { numRuns: 2_000 },
     );
   });
 
-  test("Guarantee (approvals): The order in which people approve never matters", () => {
-    fc.assert(
-      fc.property(needs, voters, fc.infiniteStream(fc.nat()), (need, people, dice) => {
+  test("Guarantee (approvals): The order in which people approve never matters", async () => {
+    await fc.assert(
+      fc.property(needs, voters, fc.iterator(fc.nat(), { minLength: Infinity }), (need, people, dice) => {
         const shuffled = people.map((person) => ({ person, at: dice.next().value })).sort((x, y) => x.at - y.at);
         assert.deepEqual(
           solveNeed(
@@ -56,8 +56,8 @@ describe("the quorum is solved exactly", () => {
     );
   });
 
-  test("law: one more vote never takes a quorum away", () => {
-    fc.assert(
+  test("law: one more vote never takes a quorum away", async () => {
+    await fc.assert(
       fc.property(
         needs,
         voters,
@@ -67,8 +67,8 @@ describe("the quorum is solved exactly", () => {
     );
   });
 
-  test("law: what meets the strictest of two needs meets each of them", () => {
-    fc.assert(
+  test("law: what meets the strictest of two needs meets each of them", async () => {
+    await fc.assert(
       fc.property(needs, needs, voters, (one, two, people) => {
         if (solveNeed(bothNeeds(one, two), people).met)
           assert.ok(solveNeed(one, people).met && solveNeed(two, people).met);

@@ -1,6 +1,6 @@
 // Runs random request lifecycles through the code and a reference model, which must agree at every step (F11).
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Eligibility, LifecycleContext, LifecycleEvent } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { solveQuorum } from "../../src/approvals/quorum/counting-votes.ts";
@@ -229,7 +229,13 @@ function holdsAlways(
 }
 
 /** Plays that many lives of 20 to 60 events; throws with the seed and the shortest script where they disagree. The steps. */
-export function assertLifecyclesMatchModel({ runs, seed }: { readonly runs: number; readonly seed?: number }): number {
+export async function assertLifecyclesMatchModel({
+  runs,
+  seed,
+}: {
+  readonly runs: number;
+  readonly seed?: number;
+}): Promise<number> {
   let steps = 0;
   const rules = fc.record({
     need: fc.constantFrom(...needs),
@@ -244,6 +250,6 @@ export function assertLifecyclesMatchModel({ runs, seed }: { readonly runs: numb
   const lives = fc.property(rules, scripts, (drawn, script) => {
     steps += play(drawn, [{ do: "post" }, ...script]);
   });
-  fc.assert(lives, { numRuns: runs, ...(seed === undefined ? {} : { seed }) });
+  await fc.assert(lives, { numRuns: runs, ...(seed === undefined ? {} : { seed }) });
   return steps;
 }

@@ -1,7 +1,7 @@
 // Tests that an approved request still starts after the policy is relaxed.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { requireEach, stricterRequirement } from "../../src/approvals/policy/strictest.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
@@ -72,8 +72,8 @@ function claimed(request: Request, now: Requirement, voters: readonly CastVote[]
 }
 
 describe("a policy that changes while an approval is complete", () => {
-  test("law: votes that satisfy the old and the new one, each by itself, satisfy both, and no others do", () => {
-    fc.assert(
+  test("law: votes that satisfy the old and the new one, each by itself, satisfy both, and no others do", async () => {
+    await fc.assert(
       fc.property(mode, several, several, world, (how, ours, theirs, { voters }) => {
         const [before, now] = [ours, theirs].map((all) => together(all.map((one) => ({ ...one, ...how }))));
         assert.ok(before !== undefined && now !== undefined);
@@ -83,10 +83,10 @@ describe("a policy that changes while an approval is complete", () => {
     );
   });
 
-  test("law: where one person may meet several rules, a relaxed policy starts what was approved", () => {
+  test("law: where one person may meet several rules, a relaxed policy starts what was approved", async () => {
     let complete = 0;
     const relaxing = fc.record({ which: fc.nat(), how: fc.constantFrom(...relaxations), isDropped: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(several, relaxing, world, (all, { which, how, isDropped }, { voters: some }) => {
         const voters = some.map((one, index) => (index < 4 ? { ...one, ...sure } : one));
         const rules = all.map((one): Requirement => ({ ...one, vetoGroups: [], onePersonMeets: "several-rules" }));

@@ -1,5 +1,5 @@
 // Generates random approval requirements and sets of votes for property tests.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkReason } from "../../src/approvals/policy/reason.ts";
 import { isAtLeast, meetsStepUp, minAssurance } from "../../src/approvals/quorum/assurance.ts";
 import { isOpenAt } from "../../src/approvals/quorum/hours.ts";

@@ -1,7 +1,7 @@
 // Tests one person meeting several rules: wider groups never need more approvers, and relaxing voids nothing.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stricterRequirement } from "../../src/approvals/policy/strictest.ts";
 import type { GroupName } from "../../src/core/ids.ts";
 import { mapVotes } from "../../src/core/policy/approvers.ts";
@@ -24,8 +24,8 @@ function wider(asked: Requirement, group: GroupName): Requirement {
 }
 
 describe("one person meets several rules", () => {
-  test("law: the rules together are met exactly when each of them is", () => {
-    fc.assert(
+  test("law: the rules together are met exactly when each of them is", async () => {
+    await fc.assert(
       fc.property(rules, world, (all, { voters }) =>
         assert.equal(
           isMet(together(all), voters),
@@ -36,8 +36,8 @@ describe("one person meets several rules", () => {
     );
   });
 
-  test("law: widening a group of one rule never needs more approvals", () => {
-    fc.assert(
+  test("law: widening a group of one rule never needs more approvals", async () => {
+    await fc.assert(
       fc.property(rules, fc.nat(), fc.constantFrom(...groups), world, (all, which, group, { voters }) => {
         const widened = all.map((one, index) => (index === which % all.length ? wider(one, group) : one));
         if (isMet(together(all), voters)) assert.ok(isMet(together(widened), voters));
@@ -46,8 +46,8 @@ describe("one person meets several rules", () => {
     );
   });
 
-  test("law: neither does one more member of a group", () => {
-    fc.assert(
+  test("law: neither does one more member of a group", async () => {
+    await fc.assert(
       fc.property(rules, fc.nat(), fc.constantFrom(...groups), world, (all, which, group, { voters }) => {
         const joined = voters.map((one, index) =>
           index === which % voters.length ? { ...one, groups: [...new Set([...one.groups, group])] } : one,
@@ -58,8 +58,8 @@ describe("one person meets several rules", () => {
     );
   });
 
-  test("law: in whichever order rules are joined, they ask for the same", () => {
-    fc.assert(
+  test("law: in whichever order rules are joined, they ask for the same", async () => {
+    await fc.assert(
       fc.property(rule, rule, rule, world, (a, b, c, given) =>
         assert.deepEqual(answers(together([a, b, c]), given), answers(together([c, a, b, a]), given)),
       ),

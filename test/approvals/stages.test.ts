@@ -1,7 +1,7 @@
 // Tests approval stages in sequence, and approvals that must come from different groups.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Effect } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { findEligibleApprovers } from "../../src/approvals/quorum/eligible.ts";
@@ -123,8 +123,8 @@ const voters: fc.Arbitrary<Voter[]> = fc.array(
 );
 
 describe("laws of stages and different groups", () => {
-  test("stages are met exactly when all of them are, whatever the order of the votes", () => {
-    fc.assert(
+  test("stages are met exactly when all of them are, whatever the order of the votes", async () => {
+    await fc.assert(
       fc.property(stagesOf, voters, (of, people) => {
         const met = solveNeed({ kind: "stages", of }, people).met;
         assert.equal(met, meets({ kind: "all", of }, people));
@@ -135,8 +135,8 @@ describe("laws of stages and different groups", () => {
     );
   });
 
-  test("what is open holds the first stage that is not met, and none after it", () => {
-    fc.assert(
+  test("what is open holds the first stage that is not met, and none after it", async () => {
+    await fc.assert(
       fc.property(stagesOf, voters, fc.subarray(groups), (of, people, newcomer) => {
         const met = of.findIndex((_, index) => !meets({ kind: "all", of: of.slice(0, index + 1) }, people));
         const asked = met < 0 ? of : of.slice(0, met + 1);
@@ -150,8 +150,8 @@ describe("laws of stages and different groups", () => {
     );
   });
 
-  test("people who come only when it is their turn get any stages met that could be met at all", () => {
-    fc.assert(
+  test("people who come only when it is their turn get any stages met that could be met at all", async () => {
+    await fc.assert(
       fc.property(stagesOf, voters, (of, people) => {
         const need: Need = { kind: "stages", of };
         const voted: Voter[] = [];
@@ -164,8 +164,8 @@ describe("laws of stages and different groups", () => {
     );
   });
 
-  test("different groups are solved exactly", () => {
-    fc.assert(
+  test("different groups are solved exactly", async () => {
+    await fc.assert(
       fc.property(leaf, voters, (need, people) => assert.equal(solveNeed(need, people).met, meets(need, people))),
       { numRuns: runs(1_500) },
     );

@@ -1,7 +1,7 @@
 // Tests that combining requirements is order-independent, and that meeting the result meets each of them.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stricterRequirement } from "../../src/approvals/policy/strictest.ts";
 import { meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
 import { bothNeeds } from "../../src/approvals/quorum/both-needs.ts";
@@ -16,8 +16,8 @@ import { answers, groups, requirement, world } from "./requirements.ts";
 const often = { numRuns: runs(1_000) };
 
 describe("the strictest of requirements", () => {
-  test("law: what meets it meets each of the two", () => {
-    fc.assert(
+  test("law: what meets it meets each of the two", async () => {
+    await fc.assert(
       fc.property(requirement, requirement, world, (a, b, given) => {
         const [joined, ofA, ofB] = [answers(stricterRequirement(a, b), given), answers(a, given), answers(b, given)];
         for (const [part, isMet] of joined.entries()) assert.ok(!isMet || (ofA[part] && ofB[part]), `part ${part}`);
@@ -26,8 +26,8 @@ describe("the strictest of requirements", () => {
     );
   });
 
-  test("law: it asks for the same in whichever order two are joined", () => {
-    fc.assert(
+  test("law: it asks for the same in whichever order two are joined", async () => {
+    await fc.assert(
       fc.property(requirement, requirement, world, (a, b, given) =>
         assert.deepEqual(answers(stricterRequirement(a, b), given), answers(stricterRequirement(b, a), given)),
       ),
@@ -35,8 +35,8 @@ describe("the strictest of requirements", () => {
     );
   });
 
-  test("law: and in whichever order three are", () => {
-    fc.assert(
+  test("law: and in whichever order three are", async () => {
+    await fc.assert(
       fc.property(requirement, requirement, requirement, world, (a, b, c, given) =>
         assert.deepEqual(
           answers(stricterRequirement(stricterRequirement(a, b), c), given),
@@ -47,7 +47,7 @@ describe("the strictest of requirements", () => {
     );
   });
 
-  test("law: nor does it matter in which order one rule names votes of the same groups", () => {
+  test("law: nor does it matter in which order one rule names votes of the same groups", async () => {
     const same = fc
       .array(fc.record({ count: fc.integer({ min: 2, max: 3 }), isDistinct: fc.boolean() }), {
         minLength: 1,
@@ -62,7 +62,7 @@ describe("the strictest of requirements", () => {
     const people = fc
       .array(fc.constantFrom(["a"], ["b"], ["a", "b"]), { maxLength: 9 })
       .map((all) => all.map((of, index) => ({ human: asHumanId(`h${index}`), groups: of.map(asGroupName) })));
-    fc.assert(
+    await fc.assert(
       fc.property(same, same, people, (ours, theirs, all) => {
         const [one, turned] = [{ kind: "all", of: ours } as const, { kind: "all", of: ours.toReversed() } as const];
         const other: Need = { kind: "all", of: theirs };
@@ -73,8 +73,8 @@ describe("the strictest of requirements", () => {
     );
   });
 
-  test("law: one joined with itself, or once more with what is already in it, asks for nothing more", () => {
-    fc.assert(
+  test("law: one joined with itself, or once more with what is already in it, asks for nothing more", async () => {
+    await fc.assert(
       fc.property(requirement, requirement, world, (a, b, given) => {
         assert.deepEqual(answers(stricterRequirement(a, a), given), answers(a, given));
         const joined = stricterRequirement(a, b);

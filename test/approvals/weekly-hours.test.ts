@@ -1,7 +1,7 @@
 // Tests weekly hours across daylight saving changes against a minute-by-minute walk through local time.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type HoursStatus, hoursStatusAt, isWithin, localTime } from "../../src/approvals/freezes/freeze.ts";
 import { freezeTimesOf } from "../../src/approvals/freezes/freeze-times.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
@@ -65,8 +65,8 @@ const drawn = fc.record({
 });
 
 describe("weekly hours", () => {
-  test("law: within, and when that changes next, are what a walk through the local times finds", () => {
-    fc.assert(
+  test("law: within, and when that changes next, are what a walk through the local times finds", async () => {
+    await fc.assert(
       fc.property(drawn, fc.nat({ max: 60 }), ({ where, days, from, until }, offset) => {
         const walk = walks.get(where);
         assert.ok(walk !== undefined);

@@ -1,7 +1,7 @@
 // Holds the reading of audit lines without parsing to the plain way, which parses each line and writes it again.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { sampleEvent } from "../../bench/sample-event.ts";
 import { chainStart } from "../../src/audit/chain.ts";
 import { type Entry, firstPosition, parseEntry, readEntry } from "../../src/audit/entry.ts";
@@ -41,8 +41,8 @@ function assertSameEntry(line: string, position = firstPosition): void {
   assert.deepEqual(comparable(readEntry(line, position)), comparable(parseEntry(line, position)), line);
 }
 
-test("ordinary lines are read without parsing", () => {
-  fc.assert(
+test("ordinary lines are read without parsing", async () => {
+  await fc.assert(
     fc.property(map, (details) => {
       const line = lineWith(details);
       assert.equal(readIntactLine(line)?.hash, JSON.parse(line).hash);
@@ -62,13 +62,13 @@ test("Guarantee (audit): An entry in another spelling is refused, even if its ha
   }
 });
 
-test("an edited line gets the verdict of the plain way, with its old hash and with a new one", () => {
+test("an edited line gets the verdict of the plain way, with its old hash and with a new one", async () => {
   const insertion = fc.constantFrom("", ...'{}[]",:\\ 0-.a\u0000', ...otherSpellings, ',"code":"x"', ',"seq":0');
   const edit = fc.record({ at: fc.nat(), length: fc.nat(3), insertion });
   const edited = (text: string, { at, length, insertion }): string =>
     text.slice(0, at % text.length) + insertion + text.slice((at % text.length) + length);
 
-  fc.assert(
+  await fc.assert(
     fc.property(map, edit, (details, one) => {
       const inDetails = lineWith({}).replace('"details":{}', () => `"details":${edited(canonicalJson(details), one)}`);
       for (const line of [edited(lineWith(details), one), inDetails]) {

@@ -1,7 +1,7 @@
 // Property tests of pruning: older proofs and checkpoints stay valid, and tampering with the rest is detected.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { openCheckpoint } from "../../src/audit/checkpoint.ts";
 import { checkTlogProof, tlogProof } from "../../src/audit/proof.ts";
 import { proveRequest } from "../../src/audit/prove.ts";
@@ -56,7 +56,7 @@ const stories = fc
 
 test("Guarantee (audit): Old entries can be pruned, and every earlier signature and proof stays valid", async () => {
   await fc.assert(
-    fc.asyncProperty(stories, fc.nat(60), async ({ whole, left, gone }, at) => {
+    fc.property(stories, fc.nat(60), async ({ whole, left, gone }, at) => {
       const size = 1 + (at % whole.length);
       const checkpoints = [checkpointAt(whole, size, signer), checkpointAt(whole, whole.length, signer)];
       const verdict = await verifyLog({ lines: left, checkpoints, verifier: signer });
@@ -121,7 +121,7 @@ test("every change of a single byte of what is left is seen", async () => {
 
 test("words taken away on top of any prunings are found, and the first of them is named", async () => {
   await fc.assert(
-    fc.asyncProperty(stories, fc.nat(60), async ({ whole, left, gone }, at) => {
+    fc.property(stories, fc.nat(60), async ({ whole, left, gone }, at) => {
       const seq = at % whole.length;
       fc.pre(!gone.has(seq));
       const checkpoints = [checkpointAt(whole, whole.length, signer)];
@@ -144,8 +144,8 @@ test("a pruned record that no checkpoint vouches for is a finding, however well 
 
 const spanLists = fc.uniqueArray(fc.nat(40)).map((all) => toSpans(all.sort((one, other) => one - other)));
 
-test("spans are written and read without loss, and taking some from others leaves what is in none of them", () => {
-  fc.assert(
+test("spans are written and read without loss, and taking some from others leaves what is in none of them", async () => {
+  await fc.assert(
     fc.property(spanLists, spanLists, spanLists, (spans, one, other) => {
       assert.deepEqual(parseSpans(spans.map(spanText)), spans);
       const others: readonly Span[] = [...other, ...one];

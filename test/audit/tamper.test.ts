@@ -1,7 +1,7 @@
 // F4: tests that the external checkpoint reveals any tampering with the audit log, and that clean logs pass.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildRecord } from "../../src/audit/chain.ts";
 import { openCheckpoint } from "../../src/audit/checkpoint.ts";
 import { verifyAgainst, verifyLog } from "../../src/audit/verify.ts";
@@ -108,9 +108,9 @@ test("a log without a checkpoint is not called whole; one that outgrew its check
   assert.match(some.message, /16 entries are intact, and 2 signed checkpoints cover 11 of them. The last 5 are newer/);
 });
 
-test("law: a record's hash covers all that it says, and the same event gives the same record", () => {
+test("law: a record's hash covers all that it says, and the same event gives the same record", async () => {
   const json = fc.dictionary(fc.string(), fc.oneof(fc.string({ unit: "binary" }), fc.integer(), fc.boolean()));
-  fc.assert(
+  await fc.assert(
     fc.property(json, json, fc.nat(), (details, other, at) => {
       const head = { size: 3, hash: digestOf("before") };
       const one = buildRecord({ ...eventNumber(1), details }, head, at);

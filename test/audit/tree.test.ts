@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { emptyRoot, leafHash, MerkleTree, nodeHash } from "../../src/audit/tree.ts";
 import { Frontier, verifyConsistency, verifyInclusion } from "../../src/audit/tree-verify.ts";
 
@@ -119,8 +119,8 @@ test("law: the root is the definition's, at every size, in the tree and at the f
   }
 });
 
-test("law: every leaf's inclusion is proved, and only there", () => {
-  fc.assert(
+test("law: every leaf's inclusion is proved, and only there", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 300 }), fc.nat(), fc.nat(), (size, at, other) => {
       const leaves = leavesOf(size);
       const tree = treeOf(leaves);
@@ -139,8 +139,8 @@ test("law: every leaf's inclusion is proved, and only there", () => {
   );
 });
 
-test("law: every earlier tree is proved a prefix, and a tree with one other leaf is not", () => {
-  fc.assert(
+test("law: every earlier tree is proved a prefix, and a tree with one other leaf is not", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 300 }), fc.nat(), fc.nat(), (to, at, changed) => {
       const leaves = leavesOf(to);
       const tree = treeOf(leaves);

@@ -1,7 +1,7 @@
 // Tests the parts of `countersign ops` that need no bot: its options, its exit codes, the patch of an edit, and its help.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { jsonPatch } from "../../demo/cluster/patch/json-patch.ts";
 import { mergePatch } from "../../demo/cluster/patch/merge-patch.ts";
 import { patchOfEdit } from "../../src/cli/ops/edit-patch.ts";
@@ -155,8 +155,8 @@ const objects = fc
   })
   .map(roundTrip);
 
-test("Guarantee (secrets): The patch of an edit gives the edited object, and leaves each hidden value under its name", () => {
-  fc.assert(
+test("Guarantee (secrets): The patch of an edit gives the edited object, and leaves each hidden value under its name", async () => {
+  await fc.assert(
     fc.property(objects, objects, fc.constantFrom("env", "args", "data"), (before, other, field) => {
       const after = roundTrip({ ...before, [field]: at(other, field) });
       const patch = patchOfEdit(before, after);

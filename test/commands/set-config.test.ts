@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { rolloutDefinition } from "../../demo/cluster/seed/rollouts.ts";
 import { fieldLines } from "../../src/changes/object.ts";
 import { attachedFile, withLineEnds } from "../../src/commands/cluster/config/file.ts";
@@ -221,12 +221,12 @@ test("a repeated command asks for a long file again", () => {
   assert.equal(commandText(setConfig, typed), "set config all A=1 --from-file B");
 });
 
-test("the JSON check agrees with the runtime's parser", () => {
+test("the JSON check agrees with the runtime's parser", async () => {
   const marks = fc.constantFrom(...'{}[],:"\\ \n0-1.eatu', "true", "null", '"a"');
   const edited = fc
     .tuple(fc.json({ maxDepth: 3 }), fc.nat(30), fc.nat(1), fc.oneof(marks, fc.constant("")))
     .map(([text, at, cut, mark]) => text.slice(0, at) + mark + text.slice(at + cut));
-  fc.assert(
+  await fc.assert(
     fc.property(edited, (text) => (findJsonError(text) === null) === (tryJson(text) !== undefined)),
     { numRuns: 1_000 },
   );

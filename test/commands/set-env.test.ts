@@ -1,7 +1,7 @@
 // Tests `set env`: the object that it gives, its undo, what its card says, and its risks.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { rolloutDefinition } from "../../demo/cluster/seed/rollouts.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { at, listAt } from "../../src/core/json/json.ts";
@@ -198,12 +198,12 @@ test("the undo restores references, duplicates, each container's own value, and 
   assert.match(await refused("envweb --from revision/99 --keys HOST"), /^no-such-revision/);
 });
 
-test("restoring the changed names gives the earlier list, in its order", () => {
+test("restoring the changed names gives the earlier list, in its order", async () => {
   const name = fc.constantFrom("A", "B", "C", "D");
   const env = fc.array(fc.record({ name, value: fc.constantFrom("1", "2") }, { noNullPrototype: true }), {
     maxLength: 6,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(env, env, fc.array(name), (before, set, removed) => {
       const names = [...set.map((one) => one.name), ...removed];
       assert.deepEqual(restoreEnv(updateEnv(before, set, removed), before, names), before);

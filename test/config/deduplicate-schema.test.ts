@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { RE2JS } from "re2js";
 import { parse } from "yaml";
 import { casesSchema } from "../../src/cli/policy-tests/schema.ts";
@@ -52,12 +52,12 @@ function replaced(value: unknown, [step, ...rest]: readonly Step[], by: unknown)
 }
 
 for (const { file, schema } of files)
-  test(`law: whatever is changed in ${file}, the errors stay the same ones`, () => {
+  test(`law: whatever is changed in ${file}, the errors stay the same ones`, async () => {
     const right: unknown = parse(readFileSync(join(repository, file), "utf8"));
     const [whole, shared] = [validatorOf(schema), validatorOf(deduplicateSchema(schema))];
     assert.deepEqual(errorsOf(shared, right), []);
     const paths = pathsIn(right);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...paths), fc.jsonValue({ maxDepth: 2 }), (path, by) => {
         const wrong = replaced(right, path, by);
         assert.deepEqual(errorsOf(shared, wrong), errorsOf(whole, wrong));

@@ -71,7 +71,7 @@ for (const name of examples) {
   });
 }
 
-test("the shipped schema takes every key of each release, and refuses an unknown or a missing one", () => {
+test("the shipped schema takes every key of each release, and refuses an unknown or a missing one", async () => {
   for (const { names } of releases) {
     const then = new Ajv({
       strict: false,
@@ -79,7 +79,7 @@ test("the shipped schema takes every key of each release, and refuses an unknown
       inlineRefs: false,
       code: { optimize: false },
     }).compile(names.configSchema);
-    const taken = documentsOf(names.configSchema).filter(({ value }) => then(value));
+    const taken = (await documentsOf(names.configSchema)).filter(({ value }) => then(value));
     assert.ok(taken.length > 100);
     for (const { at, value } of taken) assert.ok(ajv.validate(schemaUrl, value), `${at}: ${ajv.errorsText()}`);
   }

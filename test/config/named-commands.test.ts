@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse as parseYaml } from "yaml";
 import { loadContext } from "../../src/app/load-context.ts";
 import { chooseEntry, fillEntry } from "../../src/commands/exec/named.ts";
@@ -174,7 +174,7 @@ test("a number starts a word with - only if its minimum is negative, and braces 
   assert.match(fill(entry, { a: "-1", b: "1", c: "1" }), /can't start with -/);
 });
 
-test("Guarantee (policy): A value of a named command never adds an argument, becomes a flag or is expanded again", () => {
+test("Guarantee (policy): A value of a named command never adds an argument, becomes a flag or is expanded again", async () => {
   const [entry] = load(
     withEntry(`command: [app, "{a}", "--b={b}", "{b}{a}-x"],
       parameters: { a: { type: string, pattern: ".*" }, b: { type: string, pattern: ".*" } }`),
@@ -182,7 +182,7 @@ test("Guarantee (policy): A value of a named command never adds an argument, bec
   const pieces = ["-", "+", "@", " ", "\n", "'", "{a}", "{b}", "$&", "$(x)", ";", "=", "\\", "\u202e", "a", "ü", "1"];
   const value = fc.array(fc.constantFrom(...pieces), { maxLength: 3 }).map((parts) => parts.join(""));
   let filled = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (a, b) => {
       const words = fill(entry, { a, b });
       if (typeof words === "string") return;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { stripVTControlCharacters } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Index } from "../../demo/fakes/elasticsearch/fake-index.ts";
 import { type PodLine, shippers } from "../../demo/fakes/elasticsearch/fake-shippers.ts";
 import { searchLogs } from "../../src/commands/cluster/logs/search-logs.ts";
@@ -65,7 +65,7 @@ const leveled = [
   '{"level":"error","msg":"disk"}',
 ];
 const notLeveled = ["disk terrors", '{"level":"info","msg":"no error on disk"}'];
-const texts = [...fc.sample(written, { numRuns: 60, seed }), ...leveled, ...notLeveled];
+const texts = [...(await fc.sample(written, { numRuns: 60, seed })), ...leveled, ...notLeveled];
 const lines = texts.flatMap((text, number) =>
   places.map(([namespace, cluster], place) => {
     // The time tells the lines apart.
@@ -148,7 +148,7 @@ interface Harness {
 export function grepContract(name: string, { open, openWithoutPatterns, runs }: Harness): void {
   const pods = fc.constantFrom(null, "api-[0]");
   const holds = (test: (text: string, pods: string | null) => Promise<void>, numRuns = runs) =>
-    fc.assert(fc.asyncProperty(typed, pods, test), { numRuns, seed, endOnFailure: true });
+    fc.assert(fc.property(typed, pods, test), { numRuns, seed, endOnFailure: true });
 
   test(`Guarantee (input): A log search finds the lines that grep finds in the namespace and cluster, and no others: ${name}`, async (t) => {
     const logs = await open(t, indexes);

@@ -1,7 +1,7 @@
 // The contract tests of a log system, fake or real, that holds the sample shop's last hour.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { sampleCluster, sampleLines } from "../../demo/fakes/system/sample-logs.ts";
 import { toSearchRange } from "../../src/commands/cluster/logs/search-logs.ts";
 import type { LogSearch, LogSearchQuery, LogSearchResult } from "../../src/core/ports/log-search.ts";
@@ -175,7 +175,7 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
     };
     for (const text of hostile) await holds(text);
     const typed = fc.oneof(fc.string({ unit: "binary" }), fc.string(), fc.stringMatching(/^[a-z "'`|()\\{}:*=~<>]+$/));
-    await fc.assert(fc.asyncProperty(typed, holds), { numRuns: runs(60), seed: 7 });
+    await fc.assert(fc.property(typed, holds), { numRuns: runs(60), seed: 7 });
   });
 
   test(`${name}: only lines with one of the cluster's values are found and counted`, async (t) => {

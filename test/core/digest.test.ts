@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import canonicalize from "canonicalize";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { canonicalJson, sameJson } from "../../src/core/json/digest.ts";
 import type { Json } from "../../src/core/json/json.ts";
 
@@ -21,8 +21,8 @@ const { json } = fc.letrec<{ json: Json }>((tie) => ({
   ),
 }));
 
-test("law: the text is RFC 8785's, and stays the same when it is read and written again", () => {
-  fc.assert(
+test("law: the text is RFC 8785's, and stays the same when it is read and written again", async () => {
+  await fc.assert(
     fc.property(json, (value) => {
       const text = canonicalJson(value);
       assert.equal(text, canonicalize(value));
@@ -47,7 +47,7 @@ test("what JSON cannot hold is refused with its place, whether or not the keys a
   for (const [value, says] of odd) assert.throws(() => canonicalJson(value as Json), says);
 });
 
-test("law: two values are the same exactly if their canonical texts are", () => {
+test("law: two values are the same exactly if their canonical texts are", async () => {
   // Few names and values, so that many pairs differ in one place or only in their order.
   const { small } = fc.letrec((tie) => ({
     small: fc.oneof(
@@ -57,11 +57,11 @@ test("law: two values are the same exactly if their canonical texts are", () => 
       fc.dictionary(fc.constantFrom("0", "a", "length", "__proto__"), tie("small"), { maxKeys: 2 }),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(small, small, (a, b) => sameJson(a, b) === (canonicalJson(a) === canonicalJson(b))),
     { numRuns: 10_000 },
   );
-  fc.assert(fc.property(json, (value) => sameJson(value, JSON.parse(canonicalJson(value)))));
+  await fc.assert(fc.property(json, (value) => sameJson(value, JSON.parse(canonicalJson(value)))));
 });
 
 test("values that JSON cannot hold are not the same, and a missing value is not null", () => {

@@ -1,7 +1,7 @@
 // Tests "did you mean" suggestions.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { nearest } from "../../src/core/text/nearest.ts";
 
 const verbs = ["rollback", "restart", "resume", "request", "status", "scale", "set image", "pause", "apply"];
@@ -21,8 +21,8 @@ for (const [typed, expected] of cases)
     assert.deepEqual(nearest(typed, verbs).slice(0, Math.max(1, expected.length)), expected);
   });
 
-test("law: a name is nearest to itself, and no more come back than asked", () => {
-  fc.assert(
+test("law: a name is nearest to itself, and no more come back than asked", async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...verbs), fc.integer({ min: 1, max: 4 }), (name, max) => {
       const found = nearest(name, verbs, max);
       assert.equal(found[0], name);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { jsonLimits, type Reviver, readJson, tryJson } from "../../src/core/json/read-json.ts";
 import { readLargeJson } from "../../src/core/json/read-large-json.ts";
 import { runs } from "../support/property-runs.ts";
@@ -54,7 +54,7 @@ test("reading in slices gives what the native parser gives, for JSON and for dam
   const damage = fc.constantFrom("", ",", "[", "]", "{", "}", '"', ":", "1", " ", "\\", "[]", "\u00a0");
   const edit = fc.record({ at: fc.nat(), cut: fc.nat(1), damage });
   await fc.assert(
-    fc.asyncProperty(fc.jsonValue({ depthSize: "medium" }), edit, fc.nat(20), async (value, edit, length) => {
+    fc.property(fc.jsonValue({ depthSize: "medium" }), edit, fc.nat(20), async (value, edit, length) => {
       const text = JSON.stringify([value, { a: value }], null, length % 2);
       const at = edit.at % (text.length + 1);
       await assertSameInSlices(text, length + 1);

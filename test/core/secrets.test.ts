@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { changeDisplay } from "../../src/changes/display/index.ts";
 import { changeView } from "../../src/changes/view.ts";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";
@@ -134,10 +134,10 @@ test("sentences about secrets stay as they are", () => {
     assert.equal(redact(text), text);
 });
 
-test("redacting any text twice changes nothing more", () => {
+test("redacting any text twice changes nothing more", async () => {
   const pieces = fc.constantFrom(..."password token key -- = : @ :// a B1 mysql -p , | <".split(" "), " ", "\n", '"');
   const texts = fc.array(pieces, { maxLength: 12 }).map((all) => all.join(""));
-  fc.assert(fc.property(texts, (text) => assert.equal(redact(redact(text)), redact(text))));
+  await fc.assert(fc.property(texts, (text) => assert.equal(redact(redact(text)), redact(text))));
 });
 
 test("Guarantee (secrets): A stored plan is redacted when it is shown, and its digest still covers the exact values", () => {

@@ -1,7 +1,7 @@
 // Tests that a walk in steps gives the same result at once and in slices, and that slices let other work run.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { withPace } from "../../src/core/async/event-loop.ts";
 import { atOnce, inSlices } from "../../src/core/async/steps.ts";
 import { canonicalJson } from "../../src/core/json/digest.ts";
@@ -21,7 +21,7 @@ async function countPauses<T>(work: () => Promise<T>): Promise<{ result: T; paus
 }
 
 test("canonical JSON in steps is the same text, so fingerprints of stored plans still match", async () => {
-  const sameText = fc.asyncProperty(fc.jsonValue(), async (value) => {
+  const sameText = fc.property(fc.jsonValue(), async (value) => {
     assert.equal(atOnce(canonicalJsonSteps(value)), canonicalJson(value));
     assert.equal(await inSlices(() => canonicalJsonSteps(value)), canonicalJson(value));
   });

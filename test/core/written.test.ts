@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeText, readCopiedLine } from "../../src/core/text/decode-text.ts";
 
 const text = "name: café\nwho: 渡辺 👍\n\nlast: 1\n";
@@ -28,8 +28,8 @@ describe("the same text", () => {
   ];
   for (const [name, bytes] of saved) test(name, () => assert.equal(decodeText(bytes), text));
 
-  test("any text that is saved as UTF-8", () => {
-    fc.assert(
+  test("any text that is saved as UTF-8", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), (given) => {
         const written = `#${given}`;
         assert.equal(decodeText(Buffer.from(written)), written.replace(/\r\n?/g, "\n"));
@@ -55,8 +55,8 @@ describe("refused", () => {
     assert.match(refused(bytes), /^2: .*line 2 holds the byte 0x93 \(byte 16 of all\), which is “\u201C”/);
   });
 
-  test("any byte that breaks UTF-8 is found where it stands", () => {
-    fc.assert(
+  test("any byte that breaks UTF-8 is found where it stands", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), fc.integer({ min: 0xf8, max: 0xff }), (before, byte) => {
         const start = Buffer.from(`#${before.replaceAll("\0", "")}`);
         const says = refused(Buffer.concat([start, Buffer.of(byte), Buffer.from("\nx")]));

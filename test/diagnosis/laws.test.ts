@@ -1,7 +1,7 @@
 // Tests two laws of the whole command, gathering included, on clusters that are put together from the cases of all causes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { at, listAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import type { KubeObject } from "../../src/core/kube/kube.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -84,7 +84,7 @@ async function holdsWider(chosen: readonly Facts[]): Promise<void> {
 }
 
 test("Guarantee (diagnosis): A wider question finds all that a narrower one finds, or says where it stopped", async () => {
-  await fc.assert(fc.asyncProperty(some, holdsWider), {
+  await fc.assert(fc.property(some, holdsWider), {
     numRuns: scenes.length + fewRuns(200),
     examples: scenes.map((one) => [[one]]),
     endOnFailure: true,
@@ -160,7 +160,7 @@ async function holdsWell(cluster: FakeCluster, asked: Question): Promise<void> {
 
 test("Guarantee (diagnosis): “Well” is said only when nothing that was read is unhealthy and nothing is unread", async () => {
   await fc.assert(
-    fc.asyncProperty(some, fc.subarray(kinds, { maxLength: 2 }), async (chosen, forbidden) => {
+    fc.property(some, fc.subarray(kinds, { maxLength: 2 }), async (chosen, forbidden) => {
       const { questions, fake } = clusterOf(chosen, forbidden);
       for (const asked of [null, ...chosen.map((_, index) => `shop${index}`), ...questions])
         await holdsWell(fake(), asked);

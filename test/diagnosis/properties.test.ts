@@ -1,7 +1,7 @@
 // Tests the properties that hold for every diagnosis cause.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { causes } from "../../src/diagnosis/causes/index.ts";
 import { diagnose } from "../../src/diagnosis/diagnose.ts";
 import type { Facts } from "../../src/diagnosis/facts.ts";
@@ -44,8 +44,8 @@ const shuffled = fc.constantFrom(...cases).chain(({ facts }) => {
     .map((others) => ({ facts, mixed: { ...facts, ...others } }));
 });
 
-test("the order of the facts never matters", () => {
-  fc.assert(
+test("the order of the facts never matters", async () => {
+  await fc.assert(
     fc.property(shuffled, ({ facts, mixed }) => {
       assert.deepEqual(diagnose(mixed), diagnose(facts));
     }),

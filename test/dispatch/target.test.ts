@@ -1,7 +1,7 @@
 // Tests how a typed target is split into its parts.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { isBuiltInKind } from "../../src/dispatch/resolve/kind-names.ts";
 import { readTarget } from "../../src/dispatch/resolve/target.ts";
@@ -49,8 +49,8 @@ for (const [text, says] of wrong)
     assert.match(read.hint, /CLUSTER:NAMESPACE\/KIND\/NAME/);
   });
 
-test("law: every part that is read is a name, and nothing throws", () => {
-  fc.assert(
+test("law: every part that is read is a name, and nothing throws", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "binary" }), (text) => {
       const read = readTarget(text, isBuiltInKind);
       if (isRefusal(read)) return;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { riskFactsOf } from "../../src/approvals/risks/risks.ts";
 import { formBody } from "../../src/dispatch/render/vote-form.ts";
 import { checkView } from "../../src/integrations/slack/render/check.ts";
@@ -65,7 +65,7 @@ function altered(value: string | number | boolean, { at, added }: { at: number; 
   return value.slice(0, index) + (value[index] === added ? "y" : added) + value.slice(index + 1);
 }
 
-test("Guarantee (approvals): If a value that the requester chose is different, so is the approval form, for every kind of change", () => {
+test("Guarantee (approvals): If a value that the requester chose is different, so is the approval form, for every kind of change", async () => {
   for (const [name, make] of Object.entries(plans)) {
     const chosen: unknown[] = [];
     const original = pagesOf(
@@ -82,7 +82,7 @@ test("Guarantee (approvals): If a value that the requester chose is different, s
         assert.ok(pagesOf(plan).join() !== original, `${name}: value ${index}, ${String(old).slice(0, 30)}`);
       }
     });
-    fc.assert(differs, { numRuns: runs(10), examples: [[{ at: 0, added: "x" }]], endOnFailure: true });
+    await fc.assert(differs, { numRuns: runs(10), examples: [[{ at: 0, added: "x" }]], endOnFailure: true });
   }
 });
 

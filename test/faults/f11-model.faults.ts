@@ -7,9 +7,9 @@ import { sized } from "./history/size.ts";
 
 const seed = givenSeed();
 
-test("F11: lives of requests agree with the model at every step", (t) => {
+test("F11: lives of requests agree with the model at every step", async (t) => {
   const runs = sized(8_000, 2_000);
-  const steps = assertLifecyclesMatchModel({ runs, seed });
+  const steps = await assertLifecyclesMatchModel({ runs, seed });
   report(t, {
     part: "F11",
     backend: "none",

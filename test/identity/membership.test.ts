@@ -1,7 +1,7 @@
 // Tests group membership: its sources, which groups are weak, and a person's assurance level.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { asGroupName } from "../../src/core/ids.ts";
 import { findGroupCycles, withNestedGroups, withParentGroups } from "../../src/core/policy/groups.ts";
 import type { GroupConfig } from "../../src/core/policy/policy.ts";
@@ -115,7 +115,7 @@ test("groups within groups are resolved over any depth, and circles are named wi
   assert.deepEqual([...withNestedGroups(ring, g("a"))].sort(), ["a", "b", "c", "x"], "a circle ends");
 });
 
-test("law: a group is as strong as the best source of any group nested in it", () => {
+test("law: a group is as strong as the best source of any group nested in it", async () => {
   const names = ["a", "b", "c", "d", "e"];
   const configOf = (name) =>
     fc
@@ -129,7 +129,7 @@ test("law: a group is as strong as the best source of any group nested in it", (
   const now = fc.constantFrom(start + hour, start + 12 * hour);
   const drawn = fc.record({ groups: fc.tuple(...names.map(configOf)), direct: fc.subarray(names), link, now });
 
-  fc.assert(
+  await fc.assert(
     fc.property(drawn, (more) => {
       const namesWhere = (matches) => more.groups.filter(matches).map(({ name }) => name);
       const ofProvider = namesWhere(({ idpGroups }) => more.link !== null && idpGroups.length > 0);

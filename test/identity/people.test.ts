@@ -1,7 +1,7 @@
 // Tests identity links on top of Slack's directory: one human per subject, and no matching by name.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { countingVotes } from "../../src/approvals/quorum/counting-votes.ts";
 import { checkVote } from "../../src/approvals/quorum/may-vote.ts";
@@ -243,7 +243,7 @@ const move: fc.Arbitrary<Move> = fc.oneof(
 test("Guarantee (approvals): All Slack accounts of one person count as one approver", async () => {
   const everybody = ["U1", "U2", "U3", "U4"].map((userId) => makePerson(userId));
   await fc.assert(
-    fc.asyncProperty(fc.array(move, { maxLength: 25 }), async (moves) => {
+    fc.property(fc.array(move, { maxLength: 25 }), async (moves) => {
       const { book, people } = overlay(everybody, []);
       /** The test's own account: accounts that were ever linked to a common subject, over any number of steps. */
       const sets = new Map(everybody.map((one) => [one.account.userId, new Set([one.account.userId])]));

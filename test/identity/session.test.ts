@@ -1,7 +1,7 @@
 // Tests the lifecycle of a sign-in session: one browser, ten minutes, a fixed order of steps and a single use.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SignIn } from "../../src/core/records/sign-in.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { advanceSignIn, beginSignIn, checkAccount, type SignInEvent } from "../../src/identity/session.ts";
@@ -22,8 +22,8 @@ const event: fc.Arbitrary<SignInEvent> = fc.oneof(
   ),
 );
 
-test("law: finished is reached once, by one browser, in the one order, within ten minutes", () => {
-  fc.assert(
+test("law: finished is reached once, by one browser, in the one order, within ten minutes", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(event, fc.integer({ min: 0, max: 120_000 })), { maxLength: 30 }), (events) => {
       let signIn = fresh();
       let now = start;

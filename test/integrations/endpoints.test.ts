@@ -1,7 +1,7 @@
 // Tests calls to configured endpoints: where they may go, and how their responses are interpreted.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { fakeEndpoint } from "../../demo/fakes/endpoints/fake.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { effects } from "../../src/integrations/endpoints/effects.ts";
@@ -33,12 +33,12 @@ test("a path that could leave the configured URL is never sent", async () => {
   }
 });
 
-test("any path that is taken stays below the URL, also when it is decoded first", () => {
+test("any path that is taken stays below the URL, also when it is decoded first", async () => {
   const unit = fc.constantFrom(..."/.a?#@\\\t", "..", "%2e", "%2f", "%20");
   const stays = (path: string): boolean =>
     isRefusal(readPath(path)) ||
     `${new URL(url + decodeURIComponent(toRelativePath(path))).pathname}/`.startsWith("/admin/");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 5 }), (rest) => stays(`/${rest}`)),
     { numRuns: runs(2_000) },
   );

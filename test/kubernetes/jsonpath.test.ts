@@ -1,7 +1,7 @@
 // Tests the limits of JSONPath, and that cutting an object down changes neither a path's values nor their redaction.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { fillTemplate } from "../../src/kubernetes/jsonpath/evaluate.ts";
 import { parseTemplate } from "../../src/kubernetes/jsonpath/parse.ts";
@@ -54,7 +54,7 @@ test("a path finds the same in the redacted projection as in the whole redacted 
     .chain(([a, b]) => fc.constantFrom(`{${a}}`, `{${a}${b}}`, `{range ${a}}-{${b}}{end}`));
   const redactor = createRedactor();
   await fc.assert(
-    fc.asyncProperty(map, texts, async (object, text) => {
+    fc.property(map, texts, async (object, text) => {
       const cut = project(object, projectionOf(parseTemplate(text)));
       assert.equal(await fill(text, redactor.object(cut)), await fill(text, redactor.object(object)));
     }),

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { applyPatch } from "diff";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";
 import { visible } from "../../src/core/text/visible.ts";
@@ -107,14 +107,14 @@ test("the same port under two protocols is two ports", () => {
   );
 });
 
-test("law: there are no differences exactly when both are the same JSON", () => {
+test("law: there are no differences exactly when both are the same JSON", async () => {
   const item = fc.record({ name: fc.constantFrom("a", "b", "c"), value: fc.constantFrom("1", "2") });
   const tree = fc.record({
     env: fc.array(item, { maxLength: 4 }),
     ports: fc.array(fc.integer({ min: 1, max: 3 })),
     x: fc.jsonValue(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(tree, tree, (a, b) => {
       const one = a as unknown as JsonObject;
       const other = b as unknown as JsonObject;
@@ -141,7 +141,7 @@ test("control, bidi and zero-width characters are shown as escapes", () => {
   assert.equal(shown, 'a: "x\\u202E"\nb: |\n  l1\n  \\u001B[2Jl2\n');
 });
 
-test("law: the YAML that is shown reads as the object that is meant", () => {
+test("law: the YAML that is shown reads as the object that is meant", async () => {
   const word = fc.constantFrom(
     "a",
     "no",
@@ -170,7 +170,7 @@ test("law: the YAML that is shown reads as the object that is meant", () => {
     list: fc.array(tie("value"), { maxLength: 3 }),
     map: fc.dictionary(word, tie("value"), { maxKeys: 3, noNullPrototype: true }),
   }));
-  fc.assert(fc.property(tree.map, (map) => assert.deepEqual(parse(yamlText(map as JsonObject)), map)));
+  await fc.assert(fc.property(tree.map, (map) => assert.deepEqual(parse(yamlText(map as JsonObject)), map)));
 });
 
 test("a text diff has the lines that changed, and turns one text into the other however large they are", () => {

@@ -1,7 +1,7 @@
 // Tests that what is hidden in a pod's spec is hidden in what the pod writes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { KnownSpecs } from "../../src/integrations/kubernetes/known-specs.ts";
 import { LastLines } from "../../src/integrations/kubernetes/last-lines.ts";
@@ -20,7 +20,7 @@ function podWith(variables: Record<string, string>, more: JsonObject = {}): Json
   return { metadata: { namespace: "shop", name: "till-0" }, spec: { containers } };
 }
 
-test("Guarantee (secrets): Each value that is hidden in a pod's spec is hidden in its log, in any surroundings", () => {
+test("Guarantee (secrets): Each value that is hidden in a pod's spec is hidden in its log, in any surroundings", async () => {
   const places: readonly ((value: string) => JsonObject)[] = [
     (value) => podWith({ DB_PASSWORD: value }),
     (value) => podWith({ DATABASE_URL: `postgres://till:${encodeURIComponent(value)}@db.shop/till` }),
@@ -36,7 +36,7 @@ test("Guarantee (secrets): Each value that is hidden in a pod's spec is hidden i
   ];
   const values = fc.stringMatching(/^[G-Z][g-z]{2}\d[A-Za-z\d!+]{1,30}$/);
   const signs = fc.constantFrom(" ", "'", "/", "{", "\n", "=", "\u001b[31m ");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...places), values, signs, (place, value, sign) => {
       assert.ok(!podRedactor(place(value))(`failed with${sign}${value}${sign}again`).includes(value));
     }),

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { deflateSync, gzipSync, zstdCompressSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import { hideSecretsInOutcome, knownSecrets } from "../../src/kubernetes/redact-known.ts";
@@ -240,12 +240,12 @@ test("what a server quotes is hidden in refusals and outcomes, and objects are l
   assert.equal(hideSecretsInOutcome(known, event), event);
 });
 
-test("law: no value of eight characters or more is readable anywhere in what is shown with its Secret", () => {
+test("law: no value of eight characters or more is readable anywhere in what is shown with its Secret", async () => {
   const word = fc
     .string({ unit: "grapheme-ascii", minLength: 8, maxLength: 40 })
     .filter((text) => text.trim().length > 7);
   const around = fc.string({ maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(word, around, around, fc.boolean(), (text, before, after, isPacked) => {
       const known = knownSecrets(key);
       known.learn(secret(text));

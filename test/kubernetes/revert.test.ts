@@ -1,7 +1,7 @@
 // Tests how one write is taken back from an object that others may have changed since.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { listAltered } from "../../src/kubernetes/compare-sent.ts";
 import { revert } from "../../src/kubernetes/revert.ts";
 import { runs } from "../support/property-runs.ts";
@@ -9,7 +9,7 @@ import { runs } from "../support/property-runs.ts";
 const values = fc.dictionary(fc.constantFrom("A", "B", "C", "D"), fc.constantFrom("1", "2"));
 const toObject = (data) => ({ data: { ...data }, env: Object.entries(data).map(([name, value]) => ({ name, value })) });
 
-test("the write's fields get their old values, and a later field stays, in maps and in named lists", () => {
+test("the write's fields get their old values, and a later field stays, in maps and in named lists", async () => {
   const property = fc.property(values, values, (before, after) => {
     const states = { before: toObject(before), after: toObject(after) };
     assert.deepEqual(revert({ ...states, live: states.after }), states.before);
@@ -18,7 +18,7 @@ test("the write's fields get their old values, and a later field stays, in maps 
       toObject({ ...before, LATER: "3" }),
     );
   });
-  fc.assert(property, { numRuns: runs(500) });
+  await fc.assert(property, { numRuns: runs(500) });
 });
 
 test("a list without names goes back whole, but only if the write changed it", () => {

@@ -1,7 +1,7 @@
 // Tests the command grammar, from typed text to the verb and its parameters.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { takeOption } from "../../src/cli/args.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
@@ -214,12 +214,12 @@ const bits = fc.constantFrom(
   ],
 );
 
-test("law: nothing that is typed makes the parser throw", () => {
+test("law: nothing that is typed makes the parser throw", async () => {
   const line = fc.oneof(
     fc.string({ unit: "binary" }),
     fc.array(bits, { maxLength: 9 }).map((all) => all.join(" ")),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(line, (text) => {
       const parsed = parse(text, verbs);
       if (isRefusal(parsed)) assert.ok(parsed.message !== "" && parsed.hint !== "");
@@ -229,8 +229,8 @@ test("law: nothing that is typed makes the parser throw", () => {
   );
 });
 
-test("law: --dry-run is never lost, wherever it stands", () => {
-  fc.assert(
+test("law: --dry-run is never lost, wherever it stands", async () => {
+  await fc.assert(
     fc.property(fc.nat(5), (at) => {
       const words = ["restart", "checkout", "because", "it", "is", "slow"];
       words.splice(Math.max(1, at + 1), 0, "--dry-run");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isOffer, isRefusal } from "../../src/core/refusal.ts";
 import { escapedText } from "../../src/core/verbs/command-text.ts";
 import { formatShellWords, scanShellLine } from "../../src/core/verbs/shell-words.ts";
@@ -262,9 +262,10 @@ const special = [
   "because",
   "--dry-run",
 ];
-const commands = fc
-  .sample(fc.array(textOf(special, 6), { maxLength: 4 }), runs(1_000))
-  .map((words) => ["app", ...words]);
+const commands = (await fc.sample(fc.array(textOf(special, 6), { maxLength: 4 }), runs(1_000))).map((words) => [
+  "app",
+  ...words,
+]);
 
 /** One process splits all lines. Each runs only `printf`. */
 function splitBy(shell: string, lines: readonly string[]): readonly (readonly string[])[] {
@@ -286,9 +287,9 @@ test("words are spelled so that real shells, Slack's escapes and the parser give
   }
 });
 
-test("a line without a shell's syntax is split as real shells split it", () => {
+test("a line without a shell's syntax is split as real shells split it", async () => {
   const quoting = [..."aä  \t''\"\"\\\\$#~=,{}!", "\\\n", "''", "$'a\\n\\x41\\''", '"\\$\\a\\"\n"'];
-  const lines = fc.sample(textOf(quoting, 8), runs(10_000)).flatMap((text) => {
+  const lines = (await fc.sample(textOf(quoting, 8), runs(10_000))).flatMap((text) => {
     const line = scanShellLine(`app ${text}`);
     return isRefusal(line) || line.shellSyntax !== null ? [] : [{ text: `app ${text}`, words: line.words }];
   });

@@ -1,7 +1,7 @@
 // Tests tokenizing commands as phones, Macs and Slack send them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { plainText, tokenize } from "../../src/language/parse/tokens.ts";
 
@@ -65,13 +65,13 @@ test("a quote that is not closed is refused with what to do", () => {
   assert.match(refused.message, /not closed: "time out/);
 });
 
-test("law: words without quotes and spaces survive splitting", () => {
+test("law: words without quotes and spaces survive splitting", async () => {
   const word = fc.stringMatching(/^[a-zA-Z0-9:/=.-]{1,12}$/);
-  fc.assert(fc.property(fc.array(word), (words) => assert.deepEqual(tokenize(words.join(" ")), words)));
+  await fc.assert(fc.property(fc.array(word), (words) => assert.deepEqual(tokenize(words.join(" ")), words)));
 });
 
-test("law: any text is split or refused, and never throws", () => {
-  fc.assert(
+test("law: any text is split or refused, and never throws", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "binary" }), (text) => {
       const words = tokenize(plainText(text));
       assert.ok(isRefusal(words) || words.every((word) => typeof word === "string"));

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { escapedText } from "../../src/core/verbs/command-text.ts";
@@ -238,7 +238,7 @@ const anyPairs = fc.uniqueArray(fc.record({ key, value }, { noNullPrototype: tru
   selector: (pair: KeyValue) => pair.key,
 });
 
-test("Guarantee (input): a stored command, a button and a schedule read back to the same values", () => {
+test("Guarantee (input): a stored command, a button and a schedule read back to the same values", async () => {
   const { action } = parsed("set env cart A=1");
   const law = fc.property(anyPairs, (pairs) => {
     const typed = { target: "shop/cart", variables: formatKeyValues(pairs), for: "1h" };
@@ -252,5 +252,5 @@ test("Guarantee (input): a stored command, a button and a schedule read back to 
       assert.deepEqual([{ ...again.typed }, again.reason, again.dryRun], [typed, "it is late", false]);
     }
   });
-  fc.assert(law, { numRuns: runs(400) });
+  await fc.assert(law, { numRuns: runs(400) });
 });

@@ -1,7 +1,7 @@
 // Tests how the shell's syntax around a pasted line is read.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { escapedText } from "../../src/core/verbs/command-text.ts";
 import { readShellLine } from "../../src/language/guessing/shell/read.ts";
@@ -123,9 +123,9 @@ test("several commands get a button each, unless one switches the context", () =
   assert.equal(read("kubectl config use-context eu && kubectl delete pod a").choices, undefined);
 });
 
-test("no word but a comment is dropped in silence", () => {
+test("no word but a comment is dropped in silence", async () => {
   const shapes = ["%", "> %", "2>%", "< %", "&& %", "; %", "|| %", "| %", "\n%", "\\\n%", "'# %'", "-- %", "because %"];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...shapes), { maxLength: 5 }), (pieces) => {
       const result = read(`kubectl get ${pieces.map((piece, at) => piece.replace("%", `word${at}`)).join(" ")}`);
       assert.ok(!isRefusal(result) && pieces.every((_, at) => JSON.stringify(result).includes(`word${at}`)));

@@ -2,7 +2,7 @@
 import "../support/property-seed.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { matchEntry } from "../../src/language/guessing/candidates/named.ts";
@@ -105,7 +105,7 @@ test("Guarantee (phrases): no change is offered or suggested for a negation, a q
   const oddWords = fc.shuffledSubarray(["purple", "ledger", "goose", "marble", "violin"], { minLength: 4 });
   const draw = fc.tuple(oddWords, ...frames.map((ofKind) => fc.constantFrom(...ofKind)));
   const all = [...orders, ["flush", "flush the cart cache"], ["bounce", "bounce cart"]];
-  const phrases = fc.sample(draw, all.length).flatMap(([words, ...drawn], index) => {
+  const phrases = (await fc.sample(draw, all.length)).flatMap(([words, ...drawn], index) => {
     const [verb, order] = all[index];
     const ofVerb = [`${verb} the ${words.join(" ")}`, ...drawn.map((frame) => frame.replace("{}", order))];
     const inexact = ofVerb.filter((text) => !isExact(text));

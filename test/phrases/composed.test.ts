@@ -2,7 +2,7 @@
 import "../support/property-seed.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verbs } from "../../src/commands/index.ts";
 import { nextTime } from "../../src/core/cron/times.ts";
 import { readTiming } from "../../src/features/runbooks/model/timing/read-timing.ts";
@@ -133,8 +133,8 @@ const orders = fc.oneof(
 );
 const polite = fc.constantFrom("{}", "please {}", "ok {} pls", "can you {}?");
 
-test("Guarantee (phrases): each target of a sentence gets an offer with its own number, revision, image or duration", () => {
-  fc.assert(
+test("Guarantee (phrases): each target of a sentence gets an offer with its own number, revision, image or duration", async () => {
+  await fc.assert(
     fc.property(orders, polite, ({ text, meant }, frame) => {
       const said = frame.replace("{}", text);
       assert.deepEqual(answerTo(said).commands, meant, said);
@@ -143,9 +143,9 @@ test("Guarantee (phrases): each target of a sentence gets an offer with its own 
   );
 });
 
-test("Guarantee (phrases): what is meant for later is scheduled for that moment, or the bot says that it can't wait", () => {
+test("Guarantee (phrases): what is meant for later is scheduled for that moment, or the bot says that it can't wait", async () => {
   const places = fc.constantFrom("{o} {w}", "{w}, {o}", "{o}, {w}", "{o} because {w}");
-  fc.assert(
+  await fc.assert(
     fc.property(orders, fc.constantFrom(...waits), places, ({ text, meant }, [wait, moment], place) => {
       const said = place.replace("{o}", text).replace("{w}", wait);
       const { commands, says } = answerTo(said);
@@ -168,7 +168,7 @@ test("Guarantee (phrases): what is meant for later is scheduled for that moment,
   );
 });
 
-test("Guarantee (phrases): a sentence's values, time and reason are each in its offer or are named, and stay with their target", () => {
+test("Guarantee (phrases): a sentence's values, time and reason are each in its offer or are named, and stay with their target", async () => {
   const whens = fc.constantFrom("", " tonight at 22:00", " for 2 hours", " until the sale ends", " once QA agrees");
   const reasons = fc.constantFrom(
     "",
@@ -176,7 +176,7 @@ test("Guarantee (phrases): a sentence's values, time and reason are each in its 
     "ledger is 3 times slower",
     "we expect double the load",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(orders, whens, reasons, polite, ({ text, meant }, when, reason, frame) => {
       // A silence has a length already.
       fc.pre(!(text.includes("silence") && /for|until/.test(when)));
@@ -199,7 +199,7 @@ test("Guarantee (phrases): a sentence's values, time and reason are each in its 
   );
 });
 
-test("Guarantee (phrases): words that no command can take are named, and give no target a number", () => {
+test("Guarantee (phrases): words that no command can take are named, and give no target a number", async () => {
   const extras = [
     [" and frobnicator to 77", "frobnicator to 77"],
     [" and that other thing of Maria to 77", "Maria to 77"],
@@ -208,7 +208,7 @@ test("Guarantee (phrases): words that no command can take are named, and give no
     [" and tell Maria", "Maria"],
     [" until the sale ends", "until the sale ends"],
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(orders, fc.constantFrom(...extras), ({ text, meant }, [extra, named]) => {
       const { commands, says } = answerTo(text + extra);
       const changes = commands.filter((command) => parse(command, verbs).action.kind !== "read");

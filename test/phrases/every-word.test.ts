@@ -1,7 +1,7 @@
 // Holds every translation of another tool's line to one law: each word is used or named as left out.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verbs } from "../../src/commands/index.ts";
 import { tools, translate } from "../../src/language/parse/tools/translate.ts";
 
@@ -26,9 +26,9 @@ function linesOf({ start, flags }) {
   });
 }
 
-test("Guarantee (phrases): every word of another tool's line is in the command, or is named as left out", () => {
+test("Guarantee (phrases): every word of another tool's line is in the command, or is named as left out", async () => {
   for (const start of starts)
-    fc.assert(
+    await fc.assert(
       fc.property(linesOf(start), (line) => {
         const translated = translate(line.split(" "), verbs, 0);
         if (translated === null || translated.isInstead) return;

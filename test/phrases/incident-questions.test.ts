@@ -1,7 +1,7 @@
 // Tests which reads answer a question in an incident's channel, without a bot. A model wrote and labelled the table.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/language/parse/parse.ts";
@@ -42,7 +42,7 @@ test("an order, a remark and a command in other words are left to the other read
   for (const text of lines) assert.deepEqual(route(text), { kind: "as-typed" }, text);
 });
 
-test("a question only runs reads, and one with a word that is not understood is answered privately", () => {
+test("a question only runs reads, and one with a word that is not understood is answered privately", async () => {
   const property = fc.property(anyQuestion, ({ text, hasUnknownWord }) => {
     const found = route(text);
     if (found.kind === "as-typed-privately") return;
@@ -54,5 +54,5 @@ test("a question only runs reads, and one with a word that is not understood is 
     }
     if (hasUnknownWord) assert.equal(found.isSure, false, text);
   });
-  fc.assert(property, { numRuns: runs(1_000) });
+  await fc.assert(property, { numRuns: runs(1_000) });
 });

@@ -1,6 +1,6 @@
 // Routes questions in the channel of an incident about checkout, without a bot, and judges them by a table.
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verbs } from "../../src/commands/index.ts";
 import { understand } from "../../src/language/guessing/phrases/understand.ts";
 import { type Route, routeQuestion } from "../../src/language/guessing/questions/route.ts";

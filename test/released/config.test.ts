@@ -19,9 +19,9 @@ const isNewDocument = firstTimes();
 const isNewKey = firstTimes();
 
 for (const { name, directory, names, text } of releases) {
-  test(`${name}: every key of its configuration is taken, with every kind of value`, () => {
+  test(`${name}: every key of its configuration is taken, with every kind of value`, async () => {
     const then = compileSchema<unknown>(names.configSchema);
-    const documents = documentsOf(names.configSchema);
+    const documents = await documentsOf(names.configSchema);
     const taken = documents.filter(({ value }) => then(value));
     const tried = new Set(taken.map(({ at }) => at));
     const untried = new Set(documents.map(({ at }) => at).filter((at) => !tried.has(at)));

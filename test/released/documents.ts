@@ -1,5 +1,5 @@
 // Generates the smallest valid document for each key and value type of a JSON Schema.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Schema } from "../../src/core/config/settings.ts";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";
 
@@ -14,7 +14,8 @@ export interface Sample {
 }
 
 /** The first of them is the smallest. Seeded: the same schema gives the same documents. */
-export function documentsOf(schema: Schema): readonly Sample[] {
+export async function documentsOf(schema: Schema): Promise<readonly Sample[]> {
+  await sampleTexts(schema);
   return samplesOf(schema, { at: "", root: schema, seen: [] });
 }
 
@@ -66,17 +67,24 @@ function textsOf(schema: Schema): readonly string[] {
   const given = [schema.default, ...(schema.examples ?? [])].filter((one) => typeof one === "string");
   const { pattern, minLength = 0, maxLength = 200 } = schema;
   if (pattern === undefined) return [...given, "x".repeat(Math.max(1, minLength)), "x".repeat(maxLength)];
-  return [...given, ...matching(pattern).filter((text) => text.length >= minLength && text.length <= maxLength)];
+  return [
+    ...given,
+    ...(found.get(pattern) ?? []).filter((text) => text.length >= minLength && text.length <= maxLength),
+  ];
 }
 
 /** Many keys share a pattern, and finding texts for one takes a while. */
 const found = new Map<string, readonly string[]>();
 
-function matching(pattern: string): readonly string[] {
-  const texts =
-    found.get(pattern) ?? fc.sample(fc.stringMatching(new RegExp(pattern, "u")), { seed: 1, numRuns: textsOfPattern });
-  found.set(pattern, texts);
-  return texts;
+async function sampleTexts(part: unknown): Promise<void> {
+  if (typeof part !== "object" || part === null) return;
+  const { pattern } = part as Schema;
+  if (typeof pattern === "string" && !found.has(pattern))
+    found.set(
+      pattern,
+      await fc.sample(fc.stringMatching(new RegExp(pattern, "u")), { seed: 1, numRuns: textsOfPattern }),
+    );
+  for (const inner of Object.values(part)) await sampleTexts(inner);
 }
 
 function listsOf({ items = {}, minItems = 0 }: Schema, where: Where): readonly Sample[] {

@@ -106,7 +106,7 @@ for (const { name, names, json, text } of releases) {
     );
   });
 
-  test(`${name}: the chart takes its values, and uses each of them`, () => {
+  test(`${name}: the chart takes its values, and uses each of them`, async () => {
     const schema = json<Schema>("values.schema.json");
     const takes = compileSchema<unknown>(
       JSON.parse(readFileSync("deploy/helm/countersign/values.schema.json", "utf8")) as Schema,
@@ -114,12 +114,12 @@ for (const { name, names, json, text } of releases) {
     assert.ok(takes(parse(text("values.yaml"))), JSON.stringify(takes.errors));
     // The samples ignore `oneOf` and `anyOf`, so the release itself refused some of them.
     const took = compileSchema<unknown>(schema);
-    const refused = documentsOf(schema).filter(({ value }) => took(value) && !takes(value));
+    const refused = (await documentsOf(schema)).filter(({ value }) => took(value) && !takes(value));
     assert.deepEqual([...new Set(refused.map(({ at }) => at))], []);
     const templates = globSync("deploy/helm/countersign/templates/*")
       .map((file) => readFileSync(file, "utf8"))
       .join("\n");
-    const unused = documentsOf(schema)
+    const unused = (await documentsOf(schema))
       .map(({ at }) => at.replace(/[=[].*$/, ""))
       .filter((at) => !isUsed(at, templates));
     assert.deepEqual([...new Set(unused)], []);

@@ -1,7 +1,7 @@
 // Tests questions in an incident's channel on the whole bot: what answers them, who sees that, and that nothing changes.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyQuestion } from "../phrases/incident-questions.ts";
 import { declareIncident, lineOf, startIncidentTestEnv, withIncidents } from "../support/incidents.ts";
 import { runs } from "../support/property-runs.ts";
@@ -87,7 +87,7 @@ test("a change in a cluster that does not exist is not offered, and the clusters
 });
 
 test("Guarantee (incidents): A question in an incident's channel makes no request, and posts no guess", async () => {
-  for (const { text, hasUnknownWord } of fc.sample(anyQuestion, runs(200))) {
+  for (const { text, hasUnknownWord } of await fc.sample(anyQuestion, runs(200))) {
     const { toAll, toAsker } = await ask(text);
     assert.match(toAll, hasUnknownWord ? /^$/ : /^$|\/ops incident (?:brief --about|similar)/, text);
     assert.doesNotMatch(toAll + toAsker, /\br-\w{7}\b/, text);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { runCli } from "../cli/capture.ts";
 import { sendCommand } from "../support/chat.ts";
@@ -73,7 +73,7 @@ function answerIn(text: string): string {
   return assert.fail(`no decision in:\n${text}`);
 }
 
-const seeds = fc.sample(policies, { seed: 73, numRuns: 4 });
+const seeds = await fc.sample(policies, { seed: 73, numRuns: 4 });
 
 for (const [index, made] of seeds.entries())
   test(`generated policy ${index + 1}`, async (t) => {

@@ -4,7 +4,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Json, listAt, mapAt } from "../../src/core/json/json.ts";
 import { formatShellWords } from "../../src/core/verbs/shell-words.ts";
 import { normalizeObject } from "../../src/kubernetes/normalise.ts";
@@ -85,8 +85,9 @@ function comparable(text: string): Json {
 }
 
 const seed = Number(process.env.PROPERTY_SEED ?? 1);
+const drawn = patchArguments.map((words, at) => fc.sample(words, { seed: seed + at, numRuns: isFullRun ? 15 : 3 }));
 const lines = [
-  ...patchArguments.flatMap((words, at) => fc.sample(words, { seed: seed + at, numRuns: isFullRun ? 15 : 3 })),
+  ...(await Promise.all(drawn)).flat(),
   ["annotate", "cm", "web", "last=1"],
   ["patch", "cm", "web", "--type=json", "-p", "- op: remove\n  path: /metadata/annotations"],
   ["patch", "deploy", "web", "-p", "spec: {strategy: {$retainKeys: [type], type: Recreate}}"],

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse, stringify } from "yaml";
 import { grantsSql } from "../../src/cli/init/database-grants-sql.ts";
 import { eventually } from "../faults/history/fleet.ts";
@@ -259,7 +259,7 @@ test("a named write without rows gets no error's text, since its requester may b
 
 test("Guarantee (databases): No hidden value reaches an answer, a card, a file, the log or the audit log", async () => {
   const ends = { done: 0, stopped: 0 };
-  const property = fc.asyncProperty(fc.boolean(), stories, async (hasLaterObjects, story) => {
+  const property = fc.property(fc.boolean(), stories, async (hasLaterObjects, story) => {
     await reset(hasLaterObjects ? laterObjects : "");
     let id = "r-0000000";
     for (const words of story) {
@@ -273,7 +273,7 @@ test("Guarantee (databases): No hidden value reaches an answer, a card, a file, 
     if (hasLaterObjects) await sql(clinic.appUrl, laterGrants);
     assert.equal(await countReadableSecrets(), "0");
   });
-  await fc.assert(property, { numRuns: runs(100), endOnFailure: true, unbiased: true });
+  await fc.assert(property, { numRuns: runs(100), endOnFailure: true, plugins: [fc.unbiased()] });
   assert.ok(ends.done > runs(100) / 5 && ends.stopped > runs(100) / 5, JSON.stringify(ends));
 
   await testEnv.stopBot();

@@ -1,7 +1,7 @@
 // Tests random sequences of transactions, throws and hangs: acknowledged writes are complete and in order.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { chainStart, rehashRecord } from "../../src/audit/chain.ts";
 import { type Store, StoreUnavailable, type Tx } from "../../src/core/ports/store.ts";
 import { requestId, sampleEvent, sampleRequest, temporaryStore } from "./samples.ts";
@@ -51,7 +51,7 @@ async function insertOnce(store: Store): Promise<void> {
 
 test("law: after any schedule the log is one chain of exactly the acknowledged records, each with its job", async (t) => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.constantFrom(...kinds), { minLength: 1, maxLength: 40 }), async (schedule) => {
+    fc.property(fc.array(fc.constantFrom(...kinds), { minLength: 1, maxLength: 40 }), async (schedule) => {
       let hang: (on: boolean) => void = () => undefined;
       const store = await temporaryStore(t, {
         // Long enough for opening a store on a busy machine; each schedule waits for it once or twice.

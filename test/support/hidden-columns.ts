@@ -1,5 +1,5 @@
 // A schema with planted values in hidden columns, and generated commands that come near them.
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export const planted = /kestrel/i;
 export const hiddenColumns = ["members.pin", "visits.finding", "staff.pin"];

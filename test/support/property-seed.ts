@@ -1,4 +1,4 @@
 // Fixes the seed of property tests, so that a failure comes from a code change. PROPERTY_SEED overrides it.
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 fc.configureGlobal({ seed: Number(process.env.PROPERTY_SEED ?? 1) });

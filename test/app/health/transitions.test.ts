@@ -1,7 +1,7 @@
 // Tests that a component outage is reported once at its start and once at its end, and not if it is brief.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type CheckResult,
   type ComponentState,
@@ -82,8 +82,8 @@ test("a part that was not looked at stays as it was known", () => {
   assert.equal(known.get("store")?.problem, "gone");
 });
 
-test("whatever happens, away and back alternate, and nothing is told that did not last", () => {
-  fc.assert(
+test("whatever happens, away and back alternate, and nothing is told that did not last", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 1, max: 60_000 })), { maxLength: 200 }),
       (history) => {

@@ -1,7 +1,7 @@
 // Tests that additions to the risk catalogue never weaken a policy.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
 import { solveNeed } from "../../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../../src/core/ids.ts";
@@ -61,8 +61,8 @@ const crowds = [0, 1, 2].flatMap((a) =>
 const isMet = (decision: Decision, crowd: (typeof crowds)[number]): boolean =>
   decision.kind === "allow" || (decision.kind === "approvals" && solveNeed(decision.requirement.need, crowd).met);
 
-test("law: whoever may do something with the fact could do it without", () => {
-  fc.assert(
+test("law: whoever may do something with the fact could do it without", async () => {
+  await fc.assert(
     fc.property(policies, (policy) => {
       const [old, now] = [before(policy), after(policy)];
       for (const crowd of crowds) assert.ok(!isMet(now, crowd) || isMet(old, crowd), `${old.kind} became ${now.kind}`);

@@ -2,7 +2,7 @@
 // for the fields that the card names. PROPERTY_SEED chooses the histories, and PROPERTY_RUNS=full plays more.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { at, type Json, type JsonObject, listAt, mapAt } from "../../../src/core/json/json.ts";
 import type { Plan } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -100,7 +100,7 @@ async function change(name: string, step: Step): Promise<void> {
 
 test("Guarantee (kubernetes): After an apply, an object equals its file but for the fields that the card names", async () => {
   let count = 0;
-  const property = fc.asyncProperty(histories, async ({ first, createdBy, steps }) => {
+  const property = fc.property(histories, async ({ first, createdBy, steps }) => {
     count += 1;
     const name = `app-${count}`;
     await output(kubectlWith(deployment(namespace, name, first), ...createdBy));

@@ -1,5 +1,5 @@
 // Generates histories of one Deployment: how it was created, and what kubectl and the bot then did to it.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { DeploymentParts } from "./fields-stage.ts";
 
 export type Step =

@@ -1,5 +1,5 @@
 // Generates lines of `kubectl get` for the objects of `objects.ts`.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { names, namespaces } from "./objects.ts";
 
 const kinds = ["pods", "cm", "svc", "deploy", "spr", "events"];
@@ -62,5 +62,7 @@ const selection = fc.oneof(
   }),
 );
 
-export const generateReads = (seed: number, numRuns: number): readonly string[] =>
-  fc.sample(selection, { seed, numRuns, unbiased: true }).map((words) => `get ${words.filter(Boolean).join(" ")}`);
+export const generateReads = async (seed: number, numRuns: number): Promise<readonly string[]> =>
+  (await fc.sample(selection, { seed, numRuns, plugins: [fc.unbiased()] })).map(
+    (words) => `get ${words.filter(Boolean).join(" ")}`,
+  );

@@ -1,7 +1,7 @@
 // Tests that no format, path, sort key, selector or pipe of `get` depends on a hidden value.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { revisionSecret } from "../../../demo/cluster/seed/helm.ts";
 import { get } from "../../../src/commands/cluster/get.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -115,7 +115,7 @@ const pipes = fc.oneof(
 
 test("Guarantee (secrets): No path, sort key, selector or filter of a get gives an answer that depends on a hidden value", async () => {
   await fc.assert(
-    fc.asyncProperty(reads, pipes, async (typed, pipe) => {
+    fc.property(reads, pipes, async (typed, pipe) => {
       const answers = await Promise.all(Object.keys(worlds).map((namespace) => ask({ ...typed, namespace }, pipe)));
       // Kubernetes itself names a ReplicaSet by a hash of its template.
       const [a, b] = answers.map((answer) =>

@@ -100,7 +100,10 @@ async function findDifferences(lines: readonly string[]): Promise<readonly strin
 }
 
 test("generated reads give kubectl's objects, order and values", async () => {
-  const lines = generateReads(Number(process.env.PROPERTY_SEED ?? 1), process.env.PROPERTY_RUNS === "full" ? 250 : 50);
+  const lines = await generateReads(
+    Number(process.env.PROPERTY_SEED ?? 1),
+    process.env.PROPERTY_RUNS === "full" ? 250 : 50,
+  );
   // Without a pipe, a table is laid out for a phone.
   const asText = lines.map((line) =>
     /-o name|yaml|json|custom-|--no-headers/.test(line) ? line : `${line} | head -999`,

@@ -1,7 +1,7 @@
 // Tests the values that `rightsize` suggests: their laws, and the cases that depend on the manifest.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { judgeWorkload } from "../../../src/commands/cluster/rightsize/findings.ts";
 import { recommendCpu, recommendMemory } from "../../../src/commands/cluster/rightsize/recommend.ts";
 import { renderRow } from "../../../src/commands/cluster/rightsize/row.ts";
@@ -22,8 +22,8 @@ for (const [resource, recommend, unit, figure] of [
   ["memory", recommendMemory, Mi, "memoryPeak"],
   ["CPU", recommendCpu, 0.001, "cpu"],
 ] as const)
-  test(`new ${resource} values are never below the use, keep the request within the limit, and then fit`, () => {
-    fc.assert(
+  test(`new ${resource} values are never below the use, keep the request within the limit, and then fit`, async () => {
+    await fc.assert(
       fc.property(values, amount, allowance, ({ request, limit }, used, allowed) => {
         const [present, use] = [{ requests: request * unit, limits: limit * unit }, { [figure]: used * unit }];
         const next = recommend(present, use, allowed);

@@ -1,7 +1,7 @@
 // Tests parsing of typed schedule times.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { repeatText } from "../../../src/changes/display/runbook.ts";
 import { nextFiveTimes } from "../../../src/commands/runbooks/schedules/repeat.ts";
 import { undoTime } from "../../../src/core/cron/undo-time.ts";
@@ -110,7 +110,7 @@ for (const [text, says] of [
     assert.match(`${read.message} ${read.hint}`, says);
   });
 
-test("the words name the zone and read back as the same, whatever the default zone", () => {
+test("the words name the zone and read back as the same, whatever the default zone", async () => {
   const zones = ["UTC", "europe/berlin", "Asia/Kolkata", "America/Argentina/Salta", "Etc/GMT+5", "Japan", "+02:00"];
   const anyZone = fc.constantFrom(...zones, "CET", "EST");
   const days = fc.shuffledSubarray([...weekdays], { minLength: 1 });
@@ -125,7 +125,7 @@ test("the words name the zone and read back as the same, whatever the default zo
         "every 24h",
       ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(starts, fc.constantFrom("", "", "", ...zones), anyZone, anyZone, (text, named, zone, other) => {
       const read = readTiming(`${text} ${named}`, { ...here, zone });
       assert.ok(!isRefusal(read));

@@ -1,7 +1,7 @@
 // Tests that mrkdwn is parsed as Slack parses it, and that hostile text stays text.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { safeHref } from "../../../demo/slack/page/text/links.js";
 import { parseMrkdwn } from "../../../demo/slack/page/text/mrkdwn-tree.js";
 import { addresses, allNodes, clock, visibleText } from "./text-kit.ts";
@@ -115,7 +115,7 @@ test("dates are written in the reader's zone, with the fallback when they cannot
   assert.deepEqual(addresses(parse(`<!date^${at}^{time}^javascript:alert(1)|x>`)), []);
 });
 
-test("whatever the text, only http, https and mailto are reachable", () => {
+test("whatever the text, only http, https and mailto are reachable", async () => {
   const piece = fc.constantFrom(
     "<",
     ">",
@@ -137,7 +137,7 @@ test("whatever the text, only http, https and mailto are reachable", () => {
     " ",
     "\t",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
       for (const href of addresses(parse(pieces.join("")))) {
         assert.match(href, /^(https?|mailto):/);

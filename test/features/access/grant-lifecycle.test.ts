@@ -1,7 +1,7 @@
 // Tests the lifecycle of an access grant, with tables of steps and properties that hold in any order of events.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Grant } from "../../../src/core/records/access.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import {
@@ -35,8 +35,8 @@ const events: readonly GrantEvent[] = [
 
 const order = ["planned", "active", "ending", "ended"];
 
-test("whatever happens, a grant never goes back, is active only by being read back, and ends only by being read back", () => {
-  fc.assert(
+test("whatever happens, a grant never goes back, is active only by being read back, and ends only by being read back", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...events), { maxLength: 20 }), (happened) => {
       let grant = sampleGrant();
       for (const event of happened) {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { outputMessage } from "../../../src/core/messages/output.ts";
 import { messageWithPrefix } from "../../../src/core/messages/with-prefix.ts";
 import type { SavedOutput } from "../../../src/core/records/output.ts";
@@ -98,7 +98,7 @@ test("the CSV reads back to the rows, and has the digest that is audited", async
       fc.array(fc.array(cell, size), { minLength: 1 }),
     );
   });
-  const property = fc.asyncProperty(result, async ([names, rows]) => {
+  const property = fc.property(result, async ([names, rows]) => {
     const { csv, stdout } = await show(names, rows, cut);
     assert.deepEqual(readCsv(csv), [names, ...rows]);
     assert.deepEqual([stdout.sha256, stdout.bytes], [hash("sha256", csv), Buffer.byteLength(csv)]);

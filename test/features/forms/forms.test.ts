@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verbs } from "../../../src/commands/index.ts";
 import { formatHint } from "../../../src/core/hint.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -65,7 +65,7 @@ const word = fc.oneof(
 );
 const value = fc.array(word, { minLength: 1, maxLength: 4 }).map((words) => words.join(" "));
 
-test("Guarantee (slack): A value in a form stays the value of its field, and never becomes a flag, a reason or a verb", () => {
+test("Guarantee (slack): A value in a form stays the value of its field, and never becomes a flag, a reason or a verb", async () => {
   const forms = [...verbs.values()].filter((action) => allQuestions(action).length > 0);
   const filled = fc.constantFrom(...forms).chain((action) =>
     fc.record({
@@ -73,7 +73,7 @@ test("Guarantee (slack): A value in a form stays the value of its field, and nev
       values: fc.record(Object.fromEntries(allQuestions(action).map(({ key }) => [key, value])), { requiredKeys: [] }),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(filled, ({ action, values }) => {
       const base = parsed(formCommandText(bare(action)));
       const given = cleanValues(base, { ...values, "dry-run": "x", private: "x", cluster: "x" } as Record<

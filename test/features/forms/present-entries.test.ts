@@ -1,11 +1,11 @@
 // Tests how a form lays out present keys and values, and what it takes for a change.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findChanges, formatLines, layOut, withUnixLines } from "../../../src/features/forms/present/entries.ts";
 import { runs } from "../../support/property-runs.ts";
 
-test("Guarantee (slack): A present value that is submitted as it was shown is never a change", () => {
+test("Guarantee (slack): A present value that is submitted as it was shown is never a change", async () => {
   const value = fc.string({
     unit: fc.constantFrom("a", "B=", " ", "\n", "\r\n", "\t", "'", "“", "\u200b", "😀", "x".repeat(190)),
   });
@@ -14,7 +14,7 @@ test("Guarantee (slack): A present value that is submitted as it was shown is ne
     maxLength: 40,
     size: "max",
   });
-  fc.assert(
+  await fc.assert(
     fc.property(entries, fc.boolean(), (all, isTrimmed) => {
       const layout = layOut(all);
       assert.equal(layout.lines.length + layout.long.length + layout.omitted.length, all.length);

@@ -1,7 +1,7 @@
 // Tests an incident's brief: each part has a true line, and no view disagrees with another.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Part } from "../../../src/core/messages/message.ts";
 import { plainText } from "../../../src/core/messages/plain-text.ts";
 import type { Incident } from "../../../src/core/records/incident.ts";
@@ -154,7 +154,7 @@ function assertAttempts({ attempts, endedAt }: Incident, { lists, draft, report 
   if (endedAt === null) assert.ok(draft.includes(`(${result})`));
 }
 
-test("Guarantee (incidents): The summary, the catch-up, the hand-over, the draft and the report agree with the brief", () => {
+test("Guarantee (incidents): The summary, the catch-up, the hand-over, the draft and the report agree with the brief", async () => {
   const agree = (incident: Incident) => {
     const brief = makeBrief(incident, { config });
     const whole = linesOf(wholeBriefMessage(brief).parts).slice(1);
@@ -178,7 +178,7 @@ test("Guarantee (incidents): The summary, the catch-up, the hand-over, the draft
     for (const view of [summary.join(), draft, report]) assert.deepEqual(figures(view), figures(whole.join()));
     if (incident.state === "open") assert.equal(/looks recovered/.test(draft), /looks recovered/.test(whole.join()));
   };
-  fc.assert(fc.property(incidents, agree), { numRuns: 60 });
+  await fc.assert(fc.property(incidents, agree), { numRuns: 60 });
 });
 
 test("the draft does not call an incident mitigated once the trouble is back", () => {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseMarkdown } from "../../../demo/slack/page/text/markdown-tree.js";
 import type { Incident, TimelineEntry } from "../../../src/core/records/incident.ts";
 import { redact } from "../../../src/core/secrets/secrets.ts";
@@ -86,8 +86,8 @@ function filledWith(text: string, over: Partial<Incident>, happened: readonly Ti
   });
 }
 
-test("Guarantee (incidents): Every line of a drafted incident report cites a message, an audit log entry, a request or a metric", () => {
-  fc.assert(
+test("Guarantee (incidents): Every line of a drafted incident report cites a message, an audit log entry, a request or a metric", async () => {
+  await fc.assert(
     fc.property(words, shape, kinds, (text, over, happened) => {
       const [, ...lines] = filledWith(text, over, happened).split(/[\n\r\u2028]+/);
       for (const line of lines.filter((one) => !/^(## [\w -]+)?$/.test(one))) {
@@ -102,10 +102,10 @@ test("Guarantee (incidents): Every line of a drafted incident report cites a mes
   );
 });
 
-test("Guarantee (incidents): Text that people wrote can't inject markup into a drafted incident report", () => {
+test("Guarantee (incidents): Text that people wrote can't inject markup into a drafted incident report", async () => {
   const structure = (markdown: string) => JSON.stringify(parseMarkdown(markdown)).match(/"kind":"(?!text)\w+"/g);
   const plain = structure(filledWith("plain", {}, ["note"]));
-  fc.assert(
+  await fc.assert(
     fc.property(words, (text) => {
       const report = filledWith(text, {}, ["note"]);
       assert.deepEqual(structure(report), plain);

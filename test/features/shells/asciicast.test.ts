@@ -1,7 +1,7 @@
 // Tests the file that a recording is: asciicast v2, whatever bytes a pod prints and wherever they are split.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Asciicast } from "../../../src/features/shells/recording/asciicast.ts";
 import { sampleShell } from "../../store/shell-samples.ts";
 import { parseCast } from "./recording-fixture.ts";
@@ -38,7 +38,7 @@ test("output and resizes have their times, which never go back", () => {
   ]);
 });
 
-test("any bytes, split anywhere, read as a TextDecoder reads them whole", () => {
+test("any bytes, split anywhere, read as a TextDecoder reads them whole", async () => {
   const edges = [
     0, 0x22, 0x5c, 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbb, 0xbf, 0xc1, 0xc2, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0xf5,
   ];
@@ -61,5 +61,5 @@ test("any bytes, split anywhere, read as a TextDecoder reads them whole", () => 
     const { output } = parseCast(Buffer.concat([...pieces, cast.take().bytes]));
     assert.equal(output, new TextDecoder("utf-8", { ignoreBOM: true }).decode(all));
   });
-  fc.assert(property, { numRuns: 300, seed: Number(process.env.PROPERTY_SEED ?? 1) });
+  await fc.assert(property, { numRuns: 300, seed: Number(process.env.PROPERTY_SEED ?? 1) });
 });

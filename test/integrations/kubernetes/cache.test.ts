@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { Kind } from "../../../src/core/kube/kube.ts";
@@ -116,14 +116,14 @@ test("a workload's overview has its own pods, by the ReplicaSet's name", () => {
   assert.equal(row.health, "healthy");
 });
 
-test("law: after any adds, changes and deletions the counts are those of the pods that are left", () => {
+test("law: after any adds, changes and deletions the counts are those of the pods that are left", async () => {
   const seen = fc.record({
     name: fc.constantFrom("a", "b", "c"),
     namespace: fc.constantFrom("shop", "other"),
     state: fc.constantFrom("well", "pending", "crashing", "failed", "done"),
     deleted: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(seen), (steps) => {
       const { cache, pods } = warmCache();
       const left = new Map<string, Seen>();

@@ -1,7 +1,7 @@
 // Tests how a form field becomes command text and then the value that an operator receives.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verbs } from "../../../src/commands/index.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { parsePairs } from "../../../src/integrations/operators/schema/fields.ts";
@@ -28,10 +28,10 @@ function sent(typed: Readonly<Record<string, string>>) {
   return { pairs: Object.fromEntries(pairs), reason: parsed.reason };
 }
 
-test("Guarantee (operators): A form passes on each value exactly as typed, or says why it can't", () => {
+test("Guarantee (operators): A form passes on each value exactly as typed, or says why it can't", async () => {
   const pieces = [..."a \"'<>&|,=`-—“’\t\n\u00a0\\", "  ", "&lt;", " because ", " --dry-run", " b="];
   const texts = fc.array(fc.constantFrom(...pieces), { maxLength: 8 }).map((all) => all.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const got = sent({ "a=": text, "b=": "z" });
       if (typeof got === "string") assert.match(got, /^This value /);

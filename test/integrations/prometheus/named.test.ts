@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { loadFake } from "../../../demo/fakes/index.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import { findProblems } from "../../../src/config/walk-schema.ts";
@@ -51,7 +51,7 @@ test("kubectl's -n is a namespace after a name and its target, and a minus in Pr
   assert.equal(typedIn("metrics sum(a) -n").typed.query, "sum(a) -n");
 });
 
-test("what is taken for the name of a query and its target is never PromQL", () => {
+test("what is taken for the name of a query and its target is never PromQL", async () => {
   const word = fc.oneof(
     fc.constantFrom(
       "up",
@@ -70,7 +70,7 @@ test("what is taken for the name of a query and its target is never PromQL", () 
     ),
     fc.stringMatching(/^[a-z0-9][a-z0-9.:/_-]{0,8}$/),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(word, word, (first, second) => {
       const { typed } = typedIn(`metrics ${first} ${second}`);
       fc.pre(typed.target !== undefined);
@@ -82,7 +82,7 @@ test("what is taken for the name of a query and its target is never PromQL", () 
 
 const checkout: Place = { namespace: "shop", workload: "checkout", pods: "checkout-[a-z]+" };
 
-test("Guarantee (input): A name inserted into a PromQL query stays a single string, whatever characters it contains", () => {
+test("Guarantee (input): A name inserted into a PromQL query stays a single string, whatever characters it contains", async () => {
   const text = fc.oneof(
     fc.string(),
     fc.string({ unit: fc.constantFrom('"', "'", "\\", "`", "}", "$", "#", "\n", "$pods", "a") }),
@@ -92,7 +92,7 @@ test("Guarantee (input): A name inserted into a PromQL query stays a single stri
     "sum(x{namespace='$namespace',pod=~'a$pods'})",
     "sum(x{namespace=$namespace,pod=~$pods})",
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...queries), text, text, (query, namespace, pods) => {
       const read = readPromql(fillTemplate(query, { namespace, workload: null, pods }));
       assert.deepEqual(read.wrong, []);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { loadFake } from "../../../demo/fakes/index.ts";
 import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
@@ -140,7 +140,7 @@ test("Debian's Prometheus reads back each text as it was put into a query", asyn
     minLength: 1,
   });
   await fc.assert(
-    fc.asyncProperty(text, async (given) => {
+    fc.property(text, async (given) => {
       // In what replaces, a dollar would stand for a group.
       const query = `label_replace(vector(1), "x", ${quote(given.replaceAll("$", "$$$$"))}, "", "")`;
       const answer = await prometheus.at(query, 0);

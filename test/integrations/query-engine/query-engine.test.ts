@@ -1,7 +1,7 @@
 // Tests the query engine integration: two dialects, redacted SQL, and kills confirmed by the engine.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { fakeQueryEngine } from "../../../demo/fakes/query-engine/fake.ts";
 import type { FakeSystemAnswer, FakeSystemCall } from "../../../demo/fakes/system/fake.ts";
 import { check } from "../../../src/core/config/settings.ts";
@@ -137,7 +137,7 @@ for (const [sql, shape] of [
 ] as const)
   test(`the shape of a query: ${shape}`, () => assert.equal(stripValues(sql), shape));
 
-test("Guarantee (secrets): The bot shows no string literal or comment of an SQL query", () => {
+test("Guarantee (secrets): The bot shows no string literal or comment of an SQL query", async () => {
   const noise = fc.string({ unit: fc.constantFrom("'", '"', "`", "$$", "--", "/*", "*/", "\\", " ", "\n", "a") });
   const piece = fc.oneof(
     noise.map((text) => `'${text.replaceAll("'", "''")}PRIVATE'`),
@@ -145,7 +145,7 @@ test("Guarantee (secrets): The bot shows no string literal or comment of an SQL 
     noise.map((text) => `/* ${text.replaceAll("*", "")}PRIVATE */`),
     noise.map((text) => `"${text.replaceAll('"', '""')}"`),
   );
-  fc.assert(fc.property(fc.array(piece), (pieces) => !stripValues(pieces.join(" x ")).includes("PRIVATE")));
+  await fc.assert(fc.property(fc.array(piece), (pieces) => !stripValues(pieces.join(" x ")).includes("PRIVATE")));
 });
 
 test("USER:PASSWORD is sent as Basic, any other token as Bearer", () => {

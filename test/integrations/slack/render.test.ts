@@ -1,7 +1,7 @@
 // Tests Slack rendering: limits, hostile text, invisible characters, and that overflow is noted and kept whole.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkBlocks as slackSays } from "../../../demo/slack/check/blocks.ts";
 import type { Message, Part, Piece, Span } from "../../../src/core/messages/message.ts";
 import { message } from "../../../src/core/messages/message.ts";
@@ -101,8 +101,8 @@ function parsed(value: unknown): string[] {
 }
 
 describe("text of others is never markup", () => {
-  it("Guarantee (slack): Text from people and clusters never becomes a mention, link or command in a message", () => {
-    fc.assert(
+  it("Guarantee (slack): Text from people and clusters never becomes a mention, link or command in a message", async () => {
+    await fc.assert(
       fc.property(anyMessage, (any) => {
         const fitted = fit(sanitizeMessage(any), messageBudget);
         assert.ok(!/<[^>]/.test(fitted.text), fitted.text);
@@ -171,8 +171,8 @@ describe("what cannot be seen is written out", () => {
 });
 
 describe("limits", () => {
-  it("every message and view is within Slack's limits, by our check and by the local Slack's", () => {
-    fc.assert(
+  it("every message and view is within Slack's limits, by our check and by the local Slack's", async () => {
+    await fc.assert(
       fc.property(anyMessage, (any) => {
         const fitted = fit(sanitizeMessage(any), messageBudget);
         assert.deepEqual(checkBlocks(fitted.blocks, "message"), []);
@@ -187,8 +187,8 @@ describe("limits", () => {
     );
   });
 
-  it("nothing is cut: each part stands in the message or whole in a file", () => {
-    fc.assert(
+  it("nothing is cut: each part stands in the message or whole in a file", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 900 }), { minLength: 1, maxLength: 8 }), (sizes) => {
         const parts = sizes.map(
           (size, index): Part => ({
@@ -212,8 +212,8 @@ describe("limits", () => {
 });
 
 describe("what is dangerous is seen, or cannot be approved", () => {
-  it("Guarantee (slack): Risks stay visible beside a diff of any length, and a diff that does not fit is attached whole", () => {
-    fc.assert(
+  it("Guarantee (slack): Risks stay visible beside a diff of any length, and a diff that does not fit is attached whole", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 10_000 }), fc.nat(), (lines, place) => {
         const diff = Array.from({ length: lines }, (_, line) =>
           line === place % lines ? "+ privileged: true" : `+ key${line}: value`,

@@ -1,7 +1,7 @@
 // Checks the fake VictoriaLogs' behaviour against a real one built from the pinned module.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LogSearchQuery } from "../../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
@@ -32,7 +32,7 @@ const inTests = (more: Partial<LogSearchQuery>): LogSearchQuery => ({
 });
 
 test("whatever a line says, it is found by its own text", async () => {
-  const texts = fc.sample(fc.oneof(fc.string(), fc.string({ unit: "grapheme" })), { numRuns: 300, seed: 3 });
+  const texts = await fc.sample(fc.oneof(fc.string(), fc.string({ unit: "grapheme" })), { numRuns: 300, seed: 3 });
   const said = [...new Set(texts.map((text) => text.trim()))].filter((text) => text !== "");
   const _time = new Date(untilMs - 60_000).toISOString();
   await server.add(

@@ -1,5 +1,5 @@
 // Generates YAML documents in every style, with scalars that parsers read differently.
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const words = [
   ..."y Y yes Yes YES yEs n N no No NO on On ON off Off OFF true True TRUE tRue false null Null NULL ~ . .. ... - -- + _".split(

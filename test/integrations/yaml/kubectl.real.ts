@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { canonicalJson } from "../../../src/core/json/digest.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -49,7 +49,7 @@ function nameOf(object: JsonObject): string {
 }
 
 test("made-up manifests have kubectl's values, or are refused for a reason of ours", async () => {
-  const made = fc.sample(specs, { seed: 1, numRuns: 2_000 });
+  const made = await fc.sample(specs, { seed: 1, numRuns: 2_000 });
   const manifests = new Map(made.map((spec, index) => [`t${index}`, thing(`t${index}`, spec)]));
   const expected = await readByKubectl(manifests);
   let read = 0;

@@ -1,7 +1,7 @@
 // Property tests of manifest parsing: JSON is read as it is, and no text causes a fault.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { canonicalJson } from "../../../src/core/json/digest.ts";
 import type { Json } from "../../../src/core/json/json.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -24,8 +24,8 @@ const value = fc.letrec<{ value: Json }>((tie) => ({
 })).value;
 
 describe("laws of manifests", () => {
-  test("JSON text is read as the JSON that it is, whatever words are in its texts", () => {
-    fc.assert(
+  test("JSON text is read as the JSON that it is, whatever words are in its texts", async () => {
+    await fc.assert(
       fc.property(value, (spec) => {
         const object = { apiVersion: "v1", kind: "Thing", metadata: { name: "it" }, spec };
         const read = parseManifest(JSON.stringify(object), defaultLimits);
@@ -36,7 +36,7 @@ describe("laws of manifests", () => {
     );
   });
 
-  test("any text is documents or a refusal, never a fault", () => {
+  test("any text is documents or a refusal, never a fault", async () => {
     const words = fc.constantFrom(
       "a",
       ":",
@@ -66,7 +66,7 @@ describe("laws of manifests", () => {
       fc.array(words, { maxLength: 40 }).map((list) => list.join("")),
       fc.string({ unit: "binary" }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(text, (given) => {
         const read = parseManifest(given, defaultLimits);
         assert.ok(isRefusal(read) || read.length > 0);

@@ -1,5 +1,5 @@
 // Generates kubectl's arguments for patches of all three types, labels, annotations and taints. Some of them must fail.
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 type Words = fc.Arbitrary<readonly string[]>;
 

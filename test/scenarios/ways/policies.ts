@@ -1,5 +1,5 @@
 // Generates policies whose rules, freezes and break-glass tell verbs, objects, values and risks apart.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { asGroupName } from "../../../src/core/ids.ts";
 import type { Match } from "../../../src/core/policy/match.ts";
 import type { Policy, Rule } from "../../../src/core/policy/policy.ts";

@@ -1,7 +1,7 @@
 // Decides the bot's own plans under generated policies, to see that no way is easier than the direct command.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkBreakGlass } from "../../../src/approvals/policy/break-glass.ts";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
 import { solveNeed } from "../../../src/approvals/quorum/quorum.ts";
@@ -67,7 +67,7 @@ function asPartOf<Q extends Question | StepQuestion>({ question: way, command }:
   };
 }
 
-test("Guarantee (policy): A commit, a Helm upgrade, an edit through Helm, a promotion, a runbook, a schedule or an undo is denied whenever the direct command is, and needs no fewer approvals", () => {
+test("Guarantee (policy): A commit, a Helm upgrade, an edit through Helm, a promotion, a runbook, a schedule or an undo is denied whenever the direct command is, and needs no fewer approvals", async () => {
   const seen = new Set<string>();
   const property = fc.property(policies, (policy) => {
     for (const way of ways) {
@@ -83,7 +83,7 @@ test("Guarantee (policy): A commit, a Helm upgrade, an edit through Helm, a prom
       }
     }
   });
-  fc.assert(property, { numRuns: fewRuns(750) });
+  await fc.assert(property, { numRuns: fewRuns(750) });
   assert.equal(
     seen.size,
     ways.length * 3 - 1,
@@ -91,7 +91,7 @@ test("Guarantee (policy): A commit, a Helm upgrade, an edit through Helm, a prom
   );
 });
 
-test("Guarantee (policy): Break-glass starts no plan that also does what it could not start as a command of its own", () => {
+test("Guarantee (policy): Break-glass starts no plan that also does what it could not start as a command of its own", async () => {
   const allows = ({ breakGlass }: Policy, { request, question }: Planned): boolean =>
     checkBreakGlass(breakGlass, { request, by: person, question }) === null;
   let started = 0;
@@ -102,11 +102,11 @@ test("Guarantee (policy): Break-glass starts no plan that also does what it coul
         assert.ok(allows(policy, direct), `“${way.command}” gets “${direct.command}” through`);
       }
   });
-  fc.assert(property, { numRuns: runs(3_000) });
+  await fc.assert(property, { numRuns: runs(3_000) });
   assert.ok(started > 0);
 });
 
-test("Guarantee (policy): Break-glass starts an edit through Helm only if it reaches both the typed verb and helm upgrade", () => {
+test("Guarantee (policy): Break-glass starts an edit through Helm only if it reaches both the typed verb and helm upgrade", async () => {
   const edits = ways.filter(({ command }) => command.endsWith("--via helm"));
   let started = 0;
   const property = fc.property(policies, ({ breakGlass }) => {
@@ -118,11 +118,11 @@ test("Guarantee (policy): Break-glass starts an edit through Helm only if it rea
         assert.ok(allows(direct, withExceptions(direct, way)), `“${way.command}” gets “${direct.command}” through`);
       }
   });
-  fc.assert(property, { numRuns: runs(1_000) });
+  await fc.assert(property, { numRuns: runs(1_000) });
   assert.ok(started > 0);
 });
 
-test("Guarantee (policy): No rule for other verbs lets a promotion past what restricts the word promote", () => {
+test("Guarantee (policy): No rule for other verbs lets a promotion past what restricts the word promote", async () => {
   const when = { verbs: ["promote"] };
   const restrictions = fc.constantFrom<Rule["effect"]>(
     { kind: "deny", reason: "No." },
@@ -134,11 +134,11 @@ test("Guarantee (policy): No rule for other verbs lets a promotion past what res
     for (const way of promotions)
       assert.ok(!runsWith(decide(restricted, way.question, way)).includes(true), way.command);
   });
-  fc.assert(property, { numRuns: runs(250) });
+  await fc.assert(property, { numRuns: runs(250) });
 });
 
-test("a rule for a verb and a risk of the upgrade also holds when only the release changes", () => {
-  const [generated = assert.fail()] = fc.sample(policies, 1);
+test("a rule for a verb and a risk of the upgrade also holds when only the release changes", async () => {
+  const [generated = assert.fail()] = await fc.sample(policies, 1);
   const rules = [
     makeRule("all", {}, { kind: "allow" }),
     makeRule(
@@ -154,8 +154,8 @@ test("a rule for a verb and a risk of the upgrade also holds when only the relea
   }
 });
 
-test("a rule for restarts holds for a new image through Helm as for its upgrade, and not for a patch or a promotion", () => {
-  const [generated = assert.fail()] = fc.sample(policies, 1);
+test("a rule for restarts holds for a new image through Helm as for its upgrade, and not for a patch or a promotion", async () => {
+  const [generated = assert.fail()] = await fc.sample(policies, 1);
   const rules = [
     makeRule("all", {}, { kind: "allow" }),
     makeRule("no-restarts", { verbs: ["restart"], names: ["front"] }, { kind: "deny", reason: "No." }),

@@ -1,7 +1,7 @@
 // Tests when a grant's object expires, by its creation time, duration, the cluster's clock and the maximum age.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkExpiry, type GrantObject } from "../../../../src/features/access/reaper/verdict.ts";
 
 const day = 86_400_000;
@@ -39,8 +39,8 @@ test("whatever its annotation was made to say, nothing lives longer than the lon
   assert.equal(checkExpiry(forever, born + day, day).kind, "over");
 });
 
-test("law: over exactly from the earlier of its own end and the longest", () => {
-  fc.assert(
+test("law: over exactly from the earlier of its own end and the longest", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 9_999_999_999 }),
       fc.integer({ min: -day, max: 400 * day }),

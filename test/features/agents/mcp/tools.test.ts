@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Tool } from "@modelcontextprotocol/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verbs } from "../../../../src/commands/index.ts";
 import { at, type JsonObject } from "../../../../src/core/json/json.ts";
 import { agentReads } from "../../../../src/core/records/agent.ts";
@@ -80,11 +80,11 @@ test("wrong arguments are refused by name, count as a call, and reach no verb", 
   );
 });
 
-test("Guarantee (agents): An MCP tool's argument can never inject a flag, a reason or another command", () => {
+test("Guarantee (agents): An MCP tool's argument can never inject a flag, a reason or another command", async () => {
   const bits = [..." \"'`=,\\\n“—<>&/a", "--share", "--previous", "--cluster", "-n", "because", "runbook", "pod"];
   const value = fc.array(fc.constantFrom(...bits), { minLength: 1, maxLength: 7 }).map((all) => all.join(""));
   const places = ["logs target", "logs grep", "get kind", "get selector", "alerts which", "diagnose target"];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...places), value, (place, text) => {
       const [name = "", key = ""] = place.split(" ");
       const action = verbs.get(name) ?? assert.fail(name);

@@ -1,7 +1,7 @@
 // Tests that an edit of a YAML text sets the value, keeps its type, and leaves every other character alone.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse, stringify } from "yaml";
 import { at, type Json, type JsonObject, mapAt } from "../../../../src/core/json/json.ts";
 import { applySplices, type Splice } from "../../../../src/core/records/git.ts";
@@ -61,8 +61,8 @@ const tricky = fc.constantFrom(
 );
 const texts = fc.oneof(tricky, fc.stringMatching(/^[0-9a-fox._:+ -]{0,6}$/), fc.string({ unit: "grapheme" }));
 
-test("Guarantee (git): a text stays the same text for every reader of YAML", () => {
-  fc.assert(
+test("Guarantee (git): a text stays the same text for every reader of YAML", async () => {
+  await fc.assert(
     fc.property(texts, fc.constantFrom("a: x\n", "a: 'x'\n", "a:\n", "{a: 1}", "b: 1\n"), (value, before) => {
       const after = edited(before, "a", value) ?? "";
       const [asKubectl] = buildOutline(after, 100)?.map(toJson) ?? [];
@@ -72,7 +72,7 @@ test("Guarantee (git): a text stays the same text for every reader of YAML", () 
   );
 });
 
-test("setting a key of any document changes only that key, and at most its own line", () => {
+test("setting a key of any document changes only that key, and at most its own line", async () => {
   const key = fc.constantFrom("a", "b", "c");
   const leaves = fc.dictionary(key, fc.oneof(fc.nat(), fc.constantFrom("x", "1.10", null)), { noNullPrototype: true });
   const document = fc.dictionary(key, leaves, { noNullPrototype: true });
@@ -80,7 +80,7 @@ test("setting a key of any document changes only that key, and at most its own l
     indent: fc.integer({ min: 1, max: 4 }),
     collectionStyle: fc.constantFrom("block", "flow"),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       document,
       style,
@@ -102,7 +102,7 @@ test("setting a key of any document changes only that key, and at most its own l
   );
 });
 
-test("Guarantee (git): adding a key or an item changes nothing else, and removing it gives the first bytes", () => {
+test("Guarantee (git): adding a key or an item changes nothing else, and removing it gives the first bytes", async () => {
   const key = fc.constantFrom("a", "b", "c", "x.y/z");
   const scalar = fc.oneof(fc.nat(), tricky, fc.constantFrom("", "a=b c", "one\ntwo", "k: v\n# c\n", " x\n\n"));
   const nested = (inner: fc.Arbitrary<Json>, minKeys: number): fc.Arbitrary<Json> =>
@@ -132,7 +132,7 @@ test("Guarantee (git): adding a key or an item changes nothing else, and removin
   });
   const edit = (text: string, path: Path, value: Json | undefined) =>
     applySplices(text, splicesFor(text, buildOutline(text, 100)?.[0], [{ path, value }]) ?? []);
-  fc.assert(
+  await fc.assert(
     fc.property(cases, ({ document, form, start, end, lineEnd, where, deeper, value, ...options }) => {
       const style = { ...options, version: "1.1", collectionStyle: form === "flow" ? "flow" : "any" } as const;
       const body = form === "json" ? `${JSON.stringify(document, null, 2)}\n` : stringify(document, style);
@@ -152,9 +152,9 @@ test("Guarantee (git): adding a key or an item changes nothing else, and removin
   );
 });
 
-test("edits of an edited text become splices of the original, in order and without overlaps", () => {
+test("edits of an edited text become splices of the original, in order and without overlaps", async () => {
   const step = fc.record({ offset: fc.nat(), length: fc.nat(4), text: fc.stringMatching(/^[A-Z]{0,4}$/) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 6 }), (steps) => {
       let [text, edits]: [string, Edits] = ["abcdefghijklmnop", new Map()];
       for (const one of steps) {

@@ -1,7 +1,7 @@
 // Tests that no value of another session's query is shown.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { sqlParser } from "../../../../src/integrations/postgres/statements/index.ts";
 import { runs } from "../../../support/property-runs.ts";
 import { assertRows } from "./read.ts";
@@ -74,7 +74,7 @@ test("Guarantee (secrets): no value of a query is shown, wherever its text is cu
     "SELEC @ marked @",
   );
   await fc.assert(
-    fc.asyncProperty(shape, fc.array(value, { minLength: 3, maxLength: 3 }), fc.nat(), async (query, values, cut) => {
+    fc.property(shape, fc.array(value, { minLength: 3, maxLength: 3 }), fc.nat(), async (query, values, cut) => {
       const rest = [...values];
       const bytes = Buffer.from(query.replaceAll("@", () => rest.pop() ?? ""));
       const part = bytes.toString("utf8", 0, cut % bytes.length);

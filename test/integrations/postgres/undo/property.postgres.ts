@@ -2,7 +2,7 @@
 import "../../../support/property-seed.ts";
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createDatabase, startDatabaseServer } from "../../../postgres/databases.ts";
 import { sql } from "../../../postgres/fresh.ts";
 import { runs } from "../../../support/property-runs.ts";
@@ -93,7 +93,7 @@ const statement = fc
 test("Guarantee (databases): A write and its undo leave the tables as they were", async () => {
   const original = await dump();
   let undone = 0;
-  const property = fc.asyncProperty(fc.array(statement, { minLength: 1, maxLength: 5 }), async (script) => {
+  const property = fc.property(fc.array(statement, { minLength: 1, maxLength: 5 }), async (script) => {
     const { kind, cause, saved } = await stage.write(script.join(";\n"));
     if (kind === "rolled-back" && cause.sqlState === foreignKeyViolation) {
       // PostgreSQL itself rejects a cascade that sets two keys to NULL in a row that the transaction has changed.
@@ -108,6 +108,6 @@ test("Guarantee (databases): A write and its undo leave the tables as they were"
     undone += 1;
   });
   // A failure leaves the tables changed, so there is nothing to shrink on.
-  await fc.assert(property, { numRuns: runs(80), endOnFailure: true, unbiased: true });
+  await fc.assert(property, { numRuns: runs(80), endOnFailure: true, plugins: [fc.unbiased()] });
   assert.ok(undone > runs(80) / 2, `only ${undone} scripts changed a row`);
 });
