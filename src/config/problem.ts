@@ -8,7 +8,7 @@ import { maskFields } from "../core/secrets/secret-fields.ts";
 import { isHarmless, isPlainName, isSecretName } from "../core/secrets/secret-names.ts";
 import { redact } from "../core/secrets/secrets.ts";
 
-export type { ConfigError, Problem };
+export type { Problem };
 export type Path = Problem["path"];
 
 export interface ConfigErrors {

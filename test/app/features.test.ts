@@ -67,7 +67,7 @@ test("no two features watch the same kind of goal", () => {
 });
 
 test("Guarantee (execution): A change or result whose feature is missing fails, and is never reported as done", async () => {
-  const deps = { features: [], verbs };
+  const deps = { features: [], verbs, clock: { now: () => 0 } };
   for (const kind of ["procedure", "commit", "release"]) {
     const input = { maySend: async () => null, mustLeave: () => false };
     const change = await applyChanges({ deps }, { plan: { changes: [{ kind }] } }, input);

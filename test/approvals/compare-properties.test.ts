@@ -166,7 +166,7 @@ test("Guarantee (policy): Each stated effect of a policy change is real, and a c
     added: fc.array(rule, { maxLength: 1 }),
   });
   const seen = { stated: 0, easier: 0, unknown: 0 };
-  const requests = await fc.sample(request, 200);
+  const requests = await fc.sample(request, { numRuns: 200 });
   const property = fc.property(file, edit, async (old, { more, at, removed, added }) => {
     const offered = { ...old, ...more, rules: old.rules.toSpliced(at, removed, ...added) };
     const configs = [toConfig(old), toConfig(offered)] as const;

@@ -289,7 +289,7 @@ test("words are spelled so that real shells, Slack's escapes and the parser give
 
 test("a line without a shell's syntax is split as real shells split it", async () => {
   const quoting = [..."aä  \t''\"\"\\\\$#~=,{}!", "\\\n", "''", "$'a\\n\\x41\\''", '"\\$\\a\\"\n"'];
-  const lines = (await fc.sample(textOf(quoting, 8), runs(10_000))).flatMap((text) => {
+  const lines = (await fc.sample(textOf(quoting, 8), { numRuns: runs(10_000) })).flatMap((text) => {
     const line = scanShellLine(`app ${text}`);
     return isRefusal(line) || line.shellSyntax !== null ? [] : [{ text: `app ${text}`, words: line.words }];
   });

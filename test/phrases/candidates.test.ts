@@ -105,7 +105,7 @@ test("Guarantee (phrases): no change is offered or suggested for a negation, a q
   const oddWords = fc.shuffledSubarray(["purple", "ledger", "goose", "marble", "violin"], { minLength: 4 });
   const draw = fc.tuple(oddWords, ...frames.map((ofKind) => fc.constantFrom(...ofKind)));
   const all = [...orders, ["flush", "flush the cart cache"], ["bounce", "bounce cart"]];
-  const phrases = (await fc.sample(draw, all.length)).flatMap(([words, ...drawn], index) => {
+  const phrases = (await fc.sample(draw, { numRuns: all.length })).flatMap(([words, ...drawn], index) => {
     const [verb, order] = all[index];
     const ofVerb = [`${verb} the ${words.join(" ")}`, ...drawn.map((frame) => frame.replace("{}", order))];
     const inexact = ofVerb.filter((text) => !isExact(text));

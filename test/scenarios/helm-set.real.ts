@@ -94,7 +94,7 @@ test("Guarantee (delivery): The bot reads lists, indexes, escapes, null and numb
     writeFileSync(join(helm.directory, "values.json"), JSON.stringify(values));
     return (await helm.run("template", chart, "--values=values.json", ...flags)).match(/^# case\d+ .*/gm) ?? [];
   };
-  const random = await fc.sample(fc.tuple(flag, fc.option(flag, { nil: undefined })), 600);
+  const random = await fc.sample(fc.tuple(flag, fc.option(flag, { nil: undefined })), { numRuns: 600 });
   const cases = [...table, ...random].map((texts, index) => {
     const [set = "", setString] = texts.map((text) => text?.replaceAll("$", `case${index}`));
     const flags = [`--set=${set}`, ...(setString === undefined ? [] : [`--set-string=${setString}`])];

@@ -87,7 +87,7 @@ test("a change in a cluster that does not exist is not offered, and the clusters
 });
 
 test("Guarantee (incidents): A question in an incident's channel makes no request, and posts no guess", async () => {
-  for (const { text, hasUnknownWord } of await fc.sample(anyQuestion, runs(200))) {
+  for (const { text, hasUnknownWord } of await fc.sample(anyQuestion, { numRuns: runs(200) })) {
     const { toAll, toAsker } = await ask(text);
     assert.match(toAll, hasUnknownWord ? /^$/ : /^$|\/ops incident (?:brief --about|similar)/, text);
     assert.doesNotMatch(toAll + toAsker, /\br-\w{7}\b/, text);

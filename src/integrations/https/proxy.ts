@@ -6,7 +6,7 @@ import type { ConnectionOptions } from "node:tls";
 import { Agent, buildConnector, type Dispatcher, fetch } from "undici";
 import { type HttpProxy, isSecure, openTunnel, ProxyError, urlHost, urlPort } from "./tunnel.ts";
 
-export { type HttpProxy, ProxyError };
+export { ProxyError };
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

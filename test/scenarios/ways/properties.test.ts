@@ -138,7 +138,7 @@ test("Guarantee (policy): No rule for other verbs lets a promotion past what res
 });
 
 test("a rule for a verb and a risk of the upgrade also holds when only the release changes", async () => {
-  const [generated = assert.fail()] = await fc.sample(policies, 1);
+  const [generated = assert.fail()] = await fc.sample(policies, { numRuns: 1 });
   const rules = [
     makeRule("all", {}, { kind: "allow" }),
     makeRule(
@@ -155,7 +155,7 @@ test("a rule for a verb and a risk of the upgrade also holds when only the relea
 });
 
 test("a rule for restarts holds for a new image through Helm as for its upgrade, and not for a patch or a promotion", async () => {
-  const [generated = assert.fail()] = await fc.sample(policies, 1);
+  const [generated = assert.fail()] = await fc.sample(policies, { numRuns: 1 });
   const rules = [
     makeRule("all", {}, { kind: "allow" }),
     makeRule("no-restarts", { verbs: ["restart"], names: ["front"] }, { kind: "deny", reason: "No." }),
