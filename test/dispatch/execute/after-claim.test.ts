@@ -74,3 +74,32 @@ test("a result is watched once all changes are recorded as written, and not othe
     assert.equal((await finish(request, { kind: "all-written", request })).isWatched, isWatched);
   }
 });
+
+test("the undo of a release supersedes that release", async () => {
+  const { deps, request } = await stage(store);
+  const earlier = await insert(store, verifying());
+  const plan = { ...request.plan, applied: { undoes: earlier.id } };
+  await stopEarlierWatches({ deps, watchers: new Map() }, { ...request, plan });
+  assert.equal((await current(store, earlier)).state, "superseded");
+});
+
+test("a request that another runner has written meanwhile does not supersede itself", async () => {
+  const { deps, request } = await stage(store);
+  const own = await insert(store, { ...verifying(), plan: request.plan });
+  const verbs = new Map([["rollback", { stops: true }]]);
+  await stopEarlierWatches({ deps: { ...deps, verbs }, watchers: new Map() }, own);
+  assert.equal((await current(store, own)).state, "verifying");
+});
+
+test("an undo supersedes its change, unless its pull request is not merged yet", async () => {
+  const { deps, request } = await stage(store);
+  const earlier = await insert(store, verifying());
+  const undo = { ...request, undoes: { request: earlier.id } };
+  const acting = { deps, watchers: new Map() };
+
+  const changes = [{ kind: "commit", delivery: "pullRequest" }];
+  await stopEarlierWatches(acting, { ...undo, plan: { ...undo.plan, changes } });
+  assert.equal((await current(store, earlier)).state, "verifying");
+  await stopEarlierWatches(acting, undo);
+  assert.equal((await current(store, earlier)).state, "superseded");
+});

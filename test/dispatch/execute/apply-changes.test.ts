@@ -196,3 +196,9 @@ test("no change is sent after one that was stored with other values than the app
   assert.match(summaryOf(await at.apply()), /^failed: .*a webhook or another writer changed data\.level/);
   assert.deepEqual(at.steps, ["changed"]);
 });
+
+test("a runner that was replaced before its intent does not even read the object", async () => {
+  const at = new Stage();
+  takeOver(at);
+  assert.match(summaryOf(await at.apply()), /^lost: Another replica/);
+});

@@ -181,3 +181,41 @@ test("a recorded answer confirms its call, also if the system has become another
 test("a goal that names a change of another kind is a fault", async () => {
   await assert.rejects(watch(staged({ changes: [update] })), /change 0 of \S+ is in no outside system/);
 });
+
+test("a system that is no longer configured fails a first call, and leaves an interrupted one unknown", async () => {
+  const deps = { effects: { get: () => null } };
+  assert.match(summaryOf(await staged({ deps }).apply()), /^failed: /);
+  assert.match(summaryOf(await staged({ deps, known: "intended" }).apply()), /^unknown: /);
+});
+
+test("an interrupted call that finds another state fails, unless it may have done a part of its work", async () => {
+  const script = { known: "intended", looks: ["other"] } as const;
+  assert.match(summaryOf(await staged(script).apply()), /^failed: .*changed since it was looked at/);
+  const partial = staged({ ...script, effect: { mayBePartial: true } });
+  assert.match(summaryOf(await partial.apply()), /^unknown: .*neither as before nor as approved/);
+});
+
+test("the last check of an effect refuses once its call could outlast the lease", async () => {
+  const send: Effect["send"] = async (_deadlineMs, _now, check) => {
+    at.now = at.leaseUntil - 1;
+    const refusal = await check();
+    return refusal === null ? { kind: "done" } : { kind: "refused", refusal };
+  };
+  const at = staged({ looks: ["undone"], effect: { send } });
+  assert.match(summaryOf(await at.apply()), /^failed: .*The checks before it took too long/);
+});
+
+test("a runner that is replaced during a call without an answer does not look it up", async () => {
+  const at = staged({ looks: ["undone"], sends: [meanwhile(takeOver, unanswered)] });
+  assert.match(summaryOf(await at.apply()), /^lost: Another replica/);
+});
+
+test("a change is not confirmed if its system is no longer configured", async () => {
+  assert.equal((await watch(staged({ deps: { effects: { get: () => null } } }))).kind, "aborted");
+});
+
+test("a halt during the look fails the request, with no intent recorded", async () => {
+  const at = staged({ looks: [meanwhile(halt, "undone")] });
+  assert.match(summaryOf(await at.apply()), /^failed: Halted before the next change/);
+  assert.deepEqual(at.steps, []);
+});

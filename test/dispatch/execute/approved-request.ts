@@ -1,5 +1,6 @@
 // Stages an approved request whose verb and cluster a test scripts, and runs the job that executes it.
 import assert from "node:assert/strict";
+import type { Ports } from "../../../src/core/ports/index.ts";
 import type { Store } from "../../../src/core/ports/store.ts";
 import type { Change, Plan } from "../../../src/core/records/plan.ts";
 import type { Request } from "../../../src/core/records/request.ts";
@@ -12,6 +13,7 @@ import { approved } from "../../approvals/fixtures.ts";
 import { makePlan, start } from "../../approvals/make.ts";
 import { type ManualClock, manualClock } from "../../store/samples.ts";
 import { depsOn, insert, nextId } from "../on-store.ts";
+import { unreachable } from "./samples.ts";
 
 export interface Staged {
   readonly deps: Deps;
@@ -23,7 +25,7 @@ export interface Staged {
 
 interface Run {
   /** Happens while the verb plans again. A refusal that it returns is the verb's. */
-  readonly meanwhile?: () => unknown;
+  readonly meanwhile?: (ports: Pick<Ports, "clusters">) => unknown;
   /** What the verb plans now. */
   readonly changes?: readonly Change[];
   readonly writes?: true;
@@ -43,12 +45,14 @@ export function newChange(): Change {
   return { ...sample, object: { ...sample.object, kind, name: nextId() }, before: { data: { mode: "old" } } };
 }
 
+/** It answers no list. */
 const cluster = {
   info: { name: "production", environment: "production" },
   hide: (values: unknown) => values,
   identity: async () => "uid-of-production",
   preview: async () => ({ data: { mode: "new" } }),
   read: async () => ({ metadata: { uid: "u1" }, data: { mode: "old" } }),
+  list: async () => ({ ...unreachable, isRetryable: true }),
 };
 export const clusters = { all: () => [cluster.info], get: () => cluster, as: () => clusters };
 
@@ -60,8 +64,8 @@ export async function stage(store: Store, staging: Staging = {}): Promise<Staged
     name: "rollback",
     kind: "change",
     params: {},
-    needs: [],
-    observe: async () => now.meanwhile?.(),
+    needs: ["clusters"],
+    observe: async (ports: Ports) => now.meanwhile?.(ports),
     decide: () => ({ ...draft, changes: now.changes ?? draft.changes }),
   };
   const deps = depsOn(store, {

@@ -1,42 +1,12 @@
 // Tests which changes of a large release are written at the same time, and what stops or interrupts them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { pathOf } from "../../../src/core/kube/kube.ts";
-import type { PreviewedChange } from "../../../src/core/records/object-change.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { findBatch } from "../../../src/dispatch/execute/batch/find.ts";
 import { start } from "../../approvals/make.ts";
+import { count, numbered, release } from "./large-release.ts";
 import { after, before, creation, live, object, refused, unanswered, unreachable, update, written } from "./samples.ts";
 import { endLease, freeze, halt, Stage, settled, summaryOf } from "./stage.ts";
-
-function numbered(sample: PreviewedChange, count = 20): readonly PreviewedChange[] {
-  return Array.from({ length: count }, (_, index) => {
-    const own = { ...sample.object, name: `map-${index}` };
-    return { ...sample, object: own, call: { ...sample.call, path: pathOf(own) } };
-  });
-}
-
-const indexIn = (name: string): number => Number(name.split("-").at(-1));
-
-/** `read` and `write` get the index of the change. `sent` has the indexes of the approved calls. */
-function release({ changes = numbered(update), steps = [], read = () => live(before), write = () => written } = {}) {
-  const sent: number[] = [];
-  const cluster = {
-    readToWrite: async ({ name }) => read(indexIn(name), at),
-    write: async ({ path }, { requestId }) => {
-      if (requestId.startsWith("fence-")) return written;
-      assert.equal(at.stored.execution.steps.find(({ index }) => index === indexIn(path)).state, "intended");
-      sent.push(indexIn(path));
-      return write(indexIn(path), at);
-    },
-  };
-  const at = new Stage({ changes, cluster, plan: { applied: { members: [] } } });
-  const recorded = steps.map((state, index) => ({ index, state, object: `map-${index}`, says: "As recorded." }));
-  at.stored = { ...at.stored, execution: { ...at.stored.execution, steps: recorded } };
-  return { at, sent };
-}
-
-const count = ({ steps }: Stage, state: string): number => steps.filter((one) => one === state).length;
 
 const ofKind = (group: string, resource: string) => ({
   object: { ...object, kind: { ...object.kind, group, resource } },
@@ -50,6 +20,8 @@ for (const [what, other] of [
   ["a hook that is waited for", { isAwaited: true }],
   ["a change without a dry run", { dryRunAfter: 0 }],
   ["a change with another role", { role: "sync" }],
+  ["an object of another cluster", { object: { ...object, cluster: "staging" } }],
+  ["a change that a controller must act on", { awaits: { judge: "flux-fetch", expected: {} } }],
 ] as const)
   test(`a batch ends before ${what}`, () => {
     const { at } = release({ changes: numbered(update).with(3, { ...update, ...other }) });
@@ -144,4 +116,9 @@ test("a change that is found written while the release stops is no longer called
   const { at } = release({ steps: ["unknown"], read: () => reads.shift() });
   assert.match(summaryOf(await at.apply()), /^failed: .*found only later/);
   assert.deepEqual(at.steps, ["found-done"]);
+});
+
+test("Jobs are written one by one, also if they follow each other", () => {
+  const { at } = release({ changes: numbered({ ...creation, ...ofKind("batch", "jobs") }) });
+  assert.deepEqual(findBatch(at.stored, 0), []);
 });

@@ -12,6 +12,7 @@ import { lockKeys } from "../../../src/dispatch/plan/lock-keys.ts";
 import { transition } from "../../../src/dispatch/request/transition.ts";
 import { asker, claim, cleo } from "../../approvals/fixtures.ts";
 import { makePolicy, makeRequirement, makeRule, minute, start, votes } from "../../approvals/make.ts";
+import { sampleIncident } from "../../store/incident-samples.ts";
 import { auditCodes, current, directoryDown, nextId, peopleWithout, sharedStore } from "../on-store.ts";
 import { newChange, type Staged, stage } from "./approved-request.ts";
 
@@ -155,4 +156,44 @@ test("a request keeps its locks if another replica claims it while this one plan
   const { deps, request, run } = await stage(store);
   await run({ meanwhile: () => transition(deps, request.id, claim(request, { runner: "r2" })) });
   assert.equal(await store.transact((tx) => tx.locks.take(lockKeys(request.plan), nextId())), request.id);
+});
+
+test("a request is not planned again before its planned start", async () => {
+  const { run } = await stage(store, { draft: { notBefore: start + minute } });
+  assert.deepEqual(await run(notPlanned), { kind: "later", at: start + minute });
+});
+
+test("a replica leaves a request whose verb it does not know to another", async () => {
+  const staged = await stage(store);
+  Object.assign(staged.deps, { verbs: new Map() });
+  assert.match(await reasonToWait(staged), /^waiting for a replica of another version/);
+});
+
+test("break-glass waits while nobody can be told of it", async () => {
+  const use = { by: toPersonRef(cleo), at: start, reason: "down", skipped: "all", version: 1, voidedAt: null };
+  const deps = { people: { ...peopleWithout(), isAway: () => true } };
+  const staged = await stage(store, { request: { votes: [], brokenGlass: use as BreakGlassUse }, deps });
+  assert.match(await reasonToWait(staged, notPlanned), /Break-glass waits until others can be told/);
+});
+
+test("a request waits while its requester can't be looked up, before or after it is planned", async () => {
+  const staged = await stage(store);
+  const loseDirectory = () => void Object.assign(staged.deps, { people: peopleWithout("asker") });
+  assert.equal(await reasonToWait(staged, { meanwhile: loseDirectory }), directoryDown.message);
+  assert.equal(await reasonToWait(staged, notPlanned), directoryDown.message);
+});
+
+test("a plan that has changed and that the policy denies is not put up for approval", async () => {
+  const deps = under(makeRule("never", {}, { kind: "deny", reason: "Not today." }));
+  const { request, run } = await stage(store, { deps });
+  await run({ changes: [newChange()] });
+  const { state, version } = await current(store, request);
+  assert.deepEqual([state, version], ["failed", 1]);
+});
+
+test("a request that ends with an incident does not start once that is resolved", async () => {
+  await store.transact((tx) => tx.incidents.put(sampleIncident("inc-1", { state: "resolved" })));
+  const { request, run } = await stage(store, { request: { endsWith: "inc-1" } });
+  await run();
+  assert.match((await current(store, request)).says, /^Nothing was changed: It ends with inc-1, which is resolved/);
 });

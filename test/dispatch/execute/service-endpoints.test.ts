@@ -44,12 +44,12 @@ function clusterWith({ service = withPorts(http), pods = [pod("a")], slices = [s
 }
 
 /** The time for the verification ends during the first wait. */
-async function verify(state, planned = {}): Promise<string> {
+async function verify(state, planned = {}, more = {}): Promise<string> {
   const deadline = new AbortController();
   const { signal } = deadline;
   const wait = async () => (signal.aborted ? assert.fail("it waits beyond its time") : deadline.abort());
   const execution = { deps: { clock: { wait } }, clusters: { get: () => clusterWith(state) } };
-  const plan = { goals: [], services: [{ ...web, ...planned }] };
+  const plan = { goals: [], changes: [], services: [{ ...web, ...planned }], ...more };
 
   const outcomes = await verifyServices(execution, [{ kind: "reached", message: "Done" }], {
     plan,
@@ -104,4 +104,18 @@ test("endpoints disprove the card's warning only if a pod declares their port", 
   assert.match(await verify({ service }, { isOutageExpected: true }), /^aborted: .* port 80, so it may not answer/);
   assert.match(await verify({}, { isOutageExpected: true }), served);
   assert.match(await verify({ service }), served);
+});
+
+const manifest = { isManifest: true };
+
+test("the result of a manifest counts its healthy Services", async () => {
+  const services = Array.from({ length: 4 }, () => web);
+  const result = await verify({}, {}, { ...manifest, services });
+  assert.equal(result, "reached: Done. The endpoints of 4 Services are as they should be.");
+});
+
+test("the result of a manifest begins with a Service that has failed, or that is not verified", async () => {
+  assert.equal(await verify({ service: null }, {}, manifest), "failed: Service web was deleted. Done.");
+  const result = await verify({ pods: [pod("a", "False")] }, { wasServing: false }, manifest);
+  assert.match(result, /^reached: Service web has no ready endpoint: none of its pods is ready\..* Done\.$/);
 });

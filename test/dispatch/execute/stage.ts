@@ -48,6 +48,9 @@ export function verbsPlanning(changes: readonly PlannedChange[]): Deps["verbs"] 
   return new Map([[verb.name, verb]]) as unknown as Deps["verbs"];
 }
 
+/** Nothing on a stage yields to a timer, so no time-out would end an endless loop. */
+const maxTransactions = 500;
+
 export class Stage {
   /** The request as the store has it. */
   stored: Request;
@@ -62,6 +65,11 @@ export class Stage {
   /** The kinds of the jobs that were queued. */
   readonly jobs: string[] = [];
   readonly settings = new Map<string, Json>();
+  /** Another request that has locked the targets. */
+  lockedBy: string | null = null;
+  /** The requests that have changed the same release since this one began. */
+  readonly laterRequests: string[] = [];
+  transactions = 0;
   readonly acting: ExecutionContext;
   /** Runs after each transaction. */
   afterCommit: () => void = () => undefined;
@@ -156,9 +164,19 @@ export class Stage {
       audit: { append: async (event: AuditEvent) => ({ ...event, seq: 1, at: this.now, hash: "" }) },
       outbox: { put: async ({ key }: { readonly key: string }) => this.posted.push(key) },
       jobs: { put: async ({ kind }: { readonly kind: string }) => this.jobs.push(kind), drop: ignore },
-      locks: { free: ignore },
+      locks: { free: ignore, take: async () => this.lockedBy },
+      appliedReleases: {
+        requests: async () => [this.stored.id, ...this.laterRequests],
+        saved: async () => null,
+        putMembers: ignore,
+      },
     };
-    return { ...tx, transact: (work: (given: typeof tx) => Promise<unknown>) => work(tx).finally(this.afterCommit) };
+    const transact = async (work: (given: typeof tx) => Promise<unknown>) => {
+      this.transactions += 1;
+      assert.ok(this.transactions <= maxTransactions, "it does not come to an end");
+      return work(tx).finally(this.afterCommit);
+    };
+    return { ...tx, transact };
   }
 
   #cluster({ reads = [], writes = [], cluster }: Script) {

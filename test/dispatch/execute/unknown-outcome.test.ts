@@ -160,3 +160,44 @@ test("an unknown outcome does not name a pod that the requester may not read", a
   assert.doesNotMatch(ended, /logging|shop/);
   assert.match((await lookUp(eviction, { reads: [forbidden] })).ended, /logging/);
 });
+
+test("nothing is looked up for a request whose changes are all recorded as written", async () => {
+  const { ended } = await lookUp(update, { known: "written", request: { state: "verifying" } });
+  assert.match(ended, /^lost: All changes of \S+ are written already/);
+});
+
+test("a call in a cluster that is no longer configured has an unknown outcome", async () => {
+  assert.match((await lookUp(update, { cluster: null })).ended, /^unknown: .*no longer configured/);
+});
+
+test("a runner whose lease has ended does not begin to read", async () => {
+  assert.match((await lookUp(update, {}, endLease)).ended, /^held: It took too long/);
+});
+
+for (const [what, answer] of [
+  ["write a fence", unchanged],
+  ["record the call as done", live(after)],
+  ["wait for a late call", null],
+] as const)
+  test(`a runner that is replaced during the read does not ${what}`, async () => {
+    const { at, ended } = await lookUp(update, { reads: [meanwhile(takeOver, answer)] });
+    assert.match(ended, /^lost: Another replica/);
+    assert.deepEqual([at.steps, at.now], [["unknown"], start]);
+  });
+
+test("a fence with rejected credentials is not taken for an overloaded server", async () => {
+  const { ended } = await lookUp(update, { reads: [unchanged], writes: [{ kind: "turned-away", afterMs: 0 }] });
+  assert.equal(ended, "held: The cluster rejected the bot's credentials.");
+});
+
+test("a call that was sent long enough ago is not waited for", async () => {
+  const at = new Stage({ changes: [creation], known: "intended", reads: [null, null] });
+  const task = { index: 0, change: creation, holder: held, sentBefore: start - 60_000 };
+  assert.equal((await resolveUnknownOutcome(at.acting, at.stored, task)).kind, "not-done");
+  assert.equal(at.now, start);
+});
+
+test("a lease that ends during a failed read holds the request at once, with the cluster's fault as the reason", async () => {
+  const { at, ended } = await lookUp(update, { reads: [meanwhile(endLease, unreachable)] });
+  assert.deepEqual([ended, at.now], [`held: ${unreachable.message}`, at.leaseUntil]);
+});

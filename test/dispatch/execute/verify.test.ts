@@ -157,3 +157,35 @@ for (const [state, count] of [
     await settled();
     assert.equal(at.posted.length, count);
   });
+
+test("a goal whose outcome can't be known leaves its request unknown", async () => {
+  const follow = async () => ({ kind: "aborted", message: "Its end was not seen.", isUnknown: true }) as const;
+  assert.equal(await watch(written(gone, { cluster: { follow } })), "unknown: Its end was not seen.");
+});
+
+test("a goal in a cluster that is no longer configured is not confirmed", async () => {
+  const at = new Stage({ known: "written", request: { state: "verifying" }, plan: { goals: [gone] }, cluster: null });
+  assert.equal(await watch(at), "unconfirmed: Not confirmed: Cluster production is no longer configured.");
+});
+
+test("the result of a manifest counts its goals", async () => {
+  const plan = { goals: Array.from({ length: 4 }, () => gone), isManifest: true } as const;
+  assert.equal(await watch(written(gone, { plan })), "done: 4 objects are deleted.");
+});
+
+test("only the Job of a manifest is reported with its log", async () => {
+  const goal: Goal = { kind: "complete", object };
+  const follow: Cluster["follow"] = async (_goal, _signal, _progress, seen) => {
+    seen?.({ status: { conditions: [{ type: "Complete", status: "True" }] } });
+    return reached;
+  };
+  assert.equal(await watch(written(goal, { cluster: { follow } })), "done: The cluster says so.");
+  const plan = { goals: [goal], isManifest: true } as const;
+  assert.match(await watch(written(goal, { plan, cluster: { follow } })), /^done: .*Its log: /);
+});
+
+test("a passkey is read back from the passkeys, and not from the settings", async () => {
+  const at = written({ kind: "setting", setting: "passkey", item: "key", value: true });
+  Object.assign(at.acting.deps.store, { passkeys: { get: async () => null } });
+  assert.equal(await watch(at), "failed: The passkey is not stored.");
+});

@@ -162,3 +162,20 @@ test("an object that is gone fails its deletion, unless an earlier deletion may 
   assert.equal((await send(deletion, null)).kind, "stale");
   assert.equal((await send(deletion, null, { mayBeGone: true })).kind, "gone");
 });
+
+test("the creation of an object that the bot may not read is sent without a read", async () => {
+  const write = { kind: "written", stored: live(after), auditId: null } as const;
+  assert.equal((await send({ ...creation, isUnreadable: true }, forbidden, { write })).kind, "written");
+});
+
+test("only a forced deletion is not done while the object has a grace period", () => {
+  const forced = { ...deletion, call: { ...deletion.call, body: { gracePeriodSeconds: 0 } } };
+  const withGrace = (seconds: number) => live(before, { ...terminating, deletionGracePeriodSeconds: seconds });
+  assert.equal(showsDone(forced, withGrace(30), requestId), false);
+  assert.equal(showsDone(forced, withGrace(0), requestId), true);
+  assert.equal(showsDone(deletion, withGrace(30), requestId), true);
+});
+
+test("an update of an object that is being deleted is done once the object is gone", () => {
+  assert.equal(showsDone({ ...update, after: live(after, terminating) }, null, requestId), true);
+});
