@@ -262,7 +262,7 @@ const special = [
   "because",
   "--dry-run",
 ];
-const commands = (await fc.sample(fc.array(textOf(special, 6), { maxLength: 4 }), runs(1_000))).map((words) => [
+const commands = (await fc.sample(fc.array(textOf(special, 6), { maxLength: 4 }), { numRuns: runs(1_000) })).map((words) => [
   "app",
   ...words,
 ]);
