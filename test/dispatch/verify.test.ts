@@ -38,6 +38,7 @@ test("F5: a heartbeat that the store refuses is logged, and nothing is left unha
   const request = {
     id: "r-1",
     plan: {
+      changes: [],
       verifyWithinMs: 1_000,
       goals: [{ kind: "rollout", object: { cluster: "a", kind: { kind: "Deployment" } } }],
     },

@@ -262,10 +262,9 @@ const special = [
   "because",
   "--dry-run",
 ];
-const commands = (await fc.sample(fc.array(textOf(special, 6), { maxLength: 4 }), { numRuns: runs(1_000) })).map((words) => [
-  "app",
-  ...words,
-]);
+const commands = (await fc.sample(fc.array(textOf(special, 6), { maxLength: 4 }), { numRuns: runs(1_000) })).map(
+  (words) => ["app", ...words],
+);
 
 /** One process splits all lines. Each runs only `printf`. */
 function splitBy(shell: string, lines: readonly string[]): readonly (readonly string[])[] {

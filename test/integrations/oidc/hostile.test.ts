@@ -345,10 +345,10 @@ describe("oidc hostile", () => {
   const keySets: readonly (readonly [string, JsonObject, RegExp])[] = [
     ["no list", { keys: {} }, /cannot be read/],
     ["no keys at all", { keys: [] }, /none of its published keys/],
-    ["a number among them", { keys: [7] }, /cannot be read/],
+    ["a number among them", { keys: [7] }, /none of its published keys/],
     ["a key that is cut short", { keys: [{ kty: "RSA", kid: "first", n: "AQ", e: "" }] }, /not right|too weak/],
     ["a key without numbers", { keys: [{ kty: "RSA", kid: "first" }] }, /not right/],
-    ["a key with odd operations", { keys: [{ kty: "RSA", kid: "first", key_ops: 7 }] }, /not right/],
+    ["a key with odd operations", { keys: [{ kty: "RSA", kid: "first", key_ops: 7 }] }, /none of its published keys/],
     ["a shared secret", { keys: [{ kty: "oct", kid: "first", k: "aHVzaA" }] }, /none of its published keys/],
     ["an encryption key", { keys: [{ ...jwkOf(unpublished), use: "enc" }] }, /none of its published keys/],
   ];

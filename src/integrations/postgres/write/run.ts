@@ -158,7 +158,8 @@ async function listCaveats(
 /** Only the locks show a table that code has read, or that has a new name. */
 async function findFiltered(session: Session, reach: Write["sql"]): Promise<readonly string[]> {
   const named = await findFilteredTables(session, reach);
-  const mayReachMore = reach.kind === "ddl" || (reach.hiddenCode ?? []).length > 0;
+  const changesRows = reach.tables.some(({ operation }) => operation === "update" || operation === "delete");
+  const mayReachMore = (reach.kind === "ddl" && changesRows) || (reach.hiddenCode ?? []).length > 0;
   return mayReachMore ? [...named, ...(await findFilteredByLocks(session))] : named;
 }
 
