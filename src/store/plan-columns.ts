@@ -33,6 +33,8 @@ const toStoredParts = ({ invocation, plan }: Planned): StoredParts => ({ invocat
 export const endingWith = ({ invocation, plan }: StoredParts): string =>
   `,${JSON.stringify({ invocation, plan }).slice(1)}`;
 
+export const endingWithoutTags = (planned: Planned): string => endingWith(toStoredParts(eraseInput(planned)));
+
 /**
  * While a request is open, `secret` has all of it. After its end, `secret` stays only if the plan has hidden values that
  * an undo, a return or a check may need. `unneeded-plans.ts` erases it later.

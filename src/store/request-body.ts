@@ -8,6 +8,7 @@ import {
   type Decrypted,
   decryptPlan,
   endingWith,
+  endingWithoutTags,
   needsInput,
   type PlanColumns,
   type StoredParts,
@@ -33,6 +34,7 @@ interface Parsed {
   readonly body: string;
   readonly request: Request;
   readonly read: ReadPlan;
+  readonly neededInput: boolean;
 }
 
 const maxCachedRequests = 100;
@@ -40,8 +42,10 @@ const maxCachedRequests = 100;
 const maxCachedChars = 20_000;
 
 const cache = lruCache<string, Parsed>(maxCachedRequests);
+/** Through `origins`, each stays only while other code holds its plan. */
+const largeRequests = lruCache<string, WeakRef<Parsed>>(maxCachedRequests);
 /** Lets a step that leaves the plan alone write the same columns again. */
-const origins = new WeakMap<Plan, { readonly read: ReadPlan; readonly neededInput: boolean }>();
+const origins = new WeakMap<Plan, Parsed>();
 
 /** Without `secret`, the stored value stays: a key that was lost may be found again. */
 export function toRequestColumns(whole: Request, keys: StoreKeys): Pick<Row, "body"> & Partial<Pick<Row, "secret">> {
@@ -63,29 +67,46 @@ function findUnchanged(request: Request, learned: Learned | undefined, key: Uint
   if (neededInput === needsInput(request))
     return JSON.stringify(learned) === JSON.stringify(read.learned) ? read : null;
 
-  const endsWithoutTags = neededInput === true && !read.hasTags;
+  const endsWithoutTags = neededInput === true && (!read.hasTags || lacksOnlyInput(request, read));
   return endsWithoutTags ? { ending: read.ending, secret: null } : null;
 }
 
-/** The result may be shared, and is then frozen. A cached request or plan is used only if the row has its very text. */
+/** A plan from a manifest is marked as redacted even if it has no tags. */
+function lacksOnlyInput(request: Request, { isLost, ending }: ReadPlan): boolean {
+  return !isLost && ending === endingWithoutTags(request);
+}
+
+/** The result is shared, and so it is frozen. A cached request or plan is used only if the row has its very text. */
 export function toRequest(row: Row, key: Uint8Array): Request {
   const { id, body, secret } = row;
-  const cached = cache.get(id);
+  const cached = cache.get(id) ?? largeRequests.get(id)?.deref();
   const usable = cached?.read.key === key && cached.read.secret === secret ? cached : undefined;
   if (usable?.body === body) return usable.request;
 
-  const hasSamePlan = usable !== undefined && body.endsWith(usable.read.ending);
+  const hasSamePlan = usable !== undefined && endsWith(body, usable.read.ending);
   const { rest, read } = hasSamePlan ? parseRest(body, usable.read) : parseWhole(row, key);
   const joined = withLearned({ ...rest, invocation: read.invocation, plan: read.plan }, read.learned);
   const neededInput = needsInput(joined);
   const request: Request = read.isLost && neededInput ? { ...joined, isUnreadable: true } : joined;
-  origins.set(read.plan, { read, neededInput });
-  if (body.length > maxCachedChars) return request;
 
   deepFreeze(request);
-  cache.set(id, { body, request, read });
+  remember({ body, request, read, neededInput });
   return request;
 }
+
+function remember(parsed: Parsed): void {
+  const { id, plan } = parsed.read;
+  origins.set(plan, parsed);
+  if (parsed.body.length <= maxCachedChars) {
+    cache.set(id, parsed);
+    return;
+  }
+  cache.delete(id);
+  largeRequests.set(id, new WeakRef(parsed));
+}
+
+/** The built-in method compares one character at a time, which is slow for megabytes. */
+const endsWith = (body: string, ending: string): boolean => body.slice(-ending.length) === ending;
 
 function parseRest(body: string, read: ReadPlan): { readonly rest: Rest; readonly read: ReadPlan } {
   return { rest: JSON.parse(`${body.slice(0, -read.ending.length)}}`) as Rest, read };

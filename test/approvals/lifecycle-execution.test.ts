@@ -34,6 +34,18 @@ describe("the last check before execution", () => {
     assert.equal(codeOf(step(approved(), claim(approved(), { digest: digestOf("two") }), context())), "plan-drifted");
   });
 
+  test("the plan is replaced only if the new one knows something else", () => {
+    const stored = approved();
+    const affected = { affects: {}, risks: stored.plan.risks, highlights: [], notes: ["It has no pods."] };
+    const request = { ...stored, plan: { ...stored.plan, affects: {}, notes: ["It has no pods."] } };
+    const planAfter = (more: object) =>
+      ok(step(request, claim(request, { affected: { ...affected, ...more } }), context())).request.plan;
+
+    assert.equal(planAfter({}), request.plan);
+    assert.deepEqual(planAfter({ notes: [] }).notes, []);
+    assert.deepEqual(planAfter({ highlights: ["It has a user."] }).highlights, ["It has a user."]);
+  });
+
   test("a vote of somebody who left the group, or the company, does not count any more", () => {
     for (const standing of [
       { ...eligibilityOf(ann), groups: [] },

@@ -127,6 +127,19 @@ test("a plan that never ran, or hides nothing, is encrypted until its end", asyn
   }
 });
 
+test("the plan of a manifest stays encrypted after its end only if it hides a value", async (t) => {
+  const invocation = { verb: "apply", args: { manifest: "kind: Deployment" } };
+  for (const [request, hidesValue] of [
+    [withPlan(), true],
+    [sample, false],
+  ] as const) {
+    const { read, end, isEncrypted } = await storeWith(t, { ...request, invocation });
+    await end({ state: "done", execution });
+    assert.equal(isEncrypted(), hidesValue);
+    assert.deepEqual((await read()).invocation.args, {});
+  }
+});
+
 test("Guarantee (secrets): A day after a change, only its redacted plan is left", async (t) => {
   const { store, read, end, isEncrypted, eraseAfter } = await storeWith(t, withPlan());
   await end({ state: "done", execution });

@@ -4,6 +4,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { readKey } from "../../src/store/keys.ts";
 import { toRequestColumns } from "../../src/store/request-body.ts";
 import { random, sampleRequest, temporaryDirectory, temporaryStore } from "./samples.ts";
@@ -44,9 +47,27 @@ test("what a rolled back transaction read of its own write is not read again", a
   assert.equal((await read()).reason, "first");
 });
 
-test("a large request is not kept in memory", async (t) => {
-  const { read } = await stored(t, sampleRequest({ reason: "x".repeat(20_000) }));
-  assert.notEqual(await read(), await read());
+test("a large request is parsed once while it is in use, and is not kept in memory", async (t) => {
+  const { store, read } = await stored(t, sampleRequest({ reason: "x".repeat(300_000) }));
+  const use = async () => {
+    const request = await read();
+    assert.equal((await store.requests.list({ limit: 1 }))[0], request);
+    assert.throws(() => Object.assign(request.plan.changes[0].object, { name: "other" }), /read only/);
+
+    await store.transact((tx) => tx.requests.replace({ ...request, says: "other", revision: 2 }, 1));
+    const next = await read();
+    assert.equal(next.says, "other");
+    assert.equal(next.plan, request.plan);
+    return new WeakRef(next.plan);
+  };
+  const plan = await use();
+
+  // The store may still hold the result of its last transaction.
+  await store.transact((tx) => tx.settings.get("halted"));
+  await setImmediate();
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc")({ type: "major", execution: "sync", flavor: "last-resort" });
+  assert.ok(plan.deref() === undefined);
 });
 
 test("a step that leaves the plan alone shares it, and any other plan is written and read anew", async (t) => {

@@ -31,11 +31,7 @@ import { tallyVotes } from "./tally.ts";
 export function claim(request: Request, event: EventOfKind<"claim">, context: LifecycleContext): Applied | Refusal {
   const refusal = checkClaimable(request, event, context);
   if (refusal !== null) return refusal;
-  const update = event.applied === undefined ? event.affected : { ...event.affected, applied: event.applied };
-  const current = requireBothPolicies(
-    update ? { ...request, plan: { ...request.plan, ...update } } : request,
-    event.decision,
-  );
+  const current = requireBothPolicies(withPresentFacts(request, event), event.decision);
   const powers = changedPowers(request, event.decision);
   if (isDenied(current, context.eligibilities)) return tallyVotes(current, [], context);
   if (!solveQuorum(current, context.eligibilities).met && !isCoveredByBreakGlass(current, event))
@@ -70,6 +66,14 @@ export function claim(request: Request, event: EventOfKind<"claim">, context: Li
     { kind: "card" },
   ];
   return { request: next, effects };
+}
+
+/** Keeps the plan if nothing is new, because another one would be redacted, encrypted and parsed again. */
+function withPresentFacts(request: Request, { affected, applied }: EventOfKind<"claim">): Request {
+  const update = { ...affected, ...(applied && { applied }) };
+  const stored: Readonly<Record<string, unknown>> = { highlights: [], ...request.plan };
+  const isSame = Object.entries(update).every(([key, value]) => JSON.stringify(value) === JSON.stringify(stored[key]));
+  return isSame ? request : { ...request, plan: { ...request.plan, ...update } };
 }
 
 /** The claim looks up the requester and the voters. */
