@@ -6,13 +6,11 @@ import type { Request } from "../core/records/request.ts";
 import type { Transaction } from "./backend.ts";
 import { type Database, paddedList } from "./dialect.ts";
 import type { ReadByKey } from "./gather-reads.ts";
+import { type BodyRow, type ListedRow, oneAtATime } from "./large-rows.ts";
 import { toRequest } from "./request-body.ts";
 import { readRequestRow, selectRequestRows } from "./request-rows.ts";
 import { addStepRows, type RowRequest, readFromVersion, readStampIn } from "./request-steps.ts";
 import { findVersion, hasVersions } from "./step-versions.ts";
-import type { RequestRow } from "./tables.ts";
-
-type Row = Pick<RequestRow, "id" | "body" | "secret">;
 
 /** Each further try needs another whole write between two queries. */
 const maxTries = 10;
@@ -35,20 +33,28 @@ export function requestReader(database: Database, key: Uint8Array, byKey: ReadBy
   };
 }
 
-/** A request may be newer than its given row. */
-export async function decodeRows(database: Database, rows: readonly Row[], key: Uint8Array): Promise<Request[]> {
-  const requests: Request[] = [];
-  for (const row of rows) {
-    const cached = hasVersions(key, row.id) ? await readFromVersion(database, row.id, key) : null;
-    const request = cached ?? (await decodeRow(database, row, key));
-    if (request !== null) requests.push(request);
-  }
-  return requests;
+/** A request may be newer than its listed row. */
+export function listDecoder(database: Database, key: Uint8Array): (rows: readonly ListedRow[]) => Promise<Request[]> {
+  const readLarge = oneAtATime(async (id) => (await selectRows(database, [id]))[0]);
+  const decode = async ({ id, body, secret }: ListedRow): Promise<Request | null> => {
+    const row = body === null ? await readLarge(id) : { id, body, secret };
+    return row === undefined ? null : decodeRow(database, row, key);
+  };
+
+  return async (rows) => {
+    const requests: Request[] = [];
+    for (const row of rows) {
+      const cached = hasVersions(key, row.id) ? await readFromVersion(database, row.id, key) : null;
+      const request = cached ?? (await decode(row));
+      if (request !== null) requests.push(request);
+    }
+    return requests;
+  };
 }
 
 /** Outside a transaction, the request may be written whole between the query for its row and that for its steps. */
-async function decodeRow(database: Database, first: Row, key: Uint8Array): Promise<Request | null> {
-  let row: Row | undefined = first;
+async function decodeRow(database: Database, first: BodyRow, key: Uint8Array): Promise<Request | null> {
+  let row: BodyRow | undefined = first;
   for (let tries = 1; row !== undefined; tries += 1) {
     const request = await addStepRows(database, toRequest(row, key), key);
     if (request !== null) return request;
@@ -58,9 +64,9 @@ async function decodeRow(database: Database, first: Row, key: Uint8Array): Promi
   return null;
 }
 
-async function selectRows(database: Database, ids: readonly string[]): Promise<readonly Row[]> {
+async function selectRows(database: Database, ids: readonly string[]): Promise<readonly BodyRow[]> {
   const { places, params } = paddedList(ids);
-  const { rows } = await database.executeQuery<Row>(CompiledQuery.raw(selectRequestRows(places), [...params]));
+  const { rows } = await database.executeQuery<BodyRow>(CompiledQuery.raw(selectRequestRows(places), [...params]));
   return rows;
 }
 

@@ -12,24 +12,26 @@ import { reachKey } from "../core/records/workload-history.ts";
 import type { Transaction } from "./backend.ts";
 import { type Database, toStatement } from "./dialect.ts";
 import type { StoreKeys } from "./encryption.ts";
+import { listedColumns } from "./large-rows.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
-import { decodeRows, readRequestIn } from "./read-request.ts";
+import { listDecoder, readRequestIn } from "./read-request.ts";
 import { toRequestColumns } from "./request-body.ts";
 import { insertRequestRow, type NextRequestRow, readRequestRow, updateRequestRow } from "./request-rows.ts";
 import { appendStepRow, beginStepRows, deleteStepRows, readStampIn } from "./request-steps.ts";
 import { stampOf } from "./step-versions.ts";
 
 export function requestSearches(database: Database, key: Uint8Array): Omit<RequestReads, "get"> {
+  const decodeRows = listDecoder(database, key);
   return {
     ...prunedRequestReads(database),
     async list(filter) {
       const rows = await newestMatching(database, filter)
-        .select(["id", "body", "secret"])
+        .select(listedColumns)
         .orderBy("created_at", "desc")
         .orderBy("id", "desc")
         .limit(filter.limit)
         .execute();
-      const requests = await decodeRows(database, rows, key);
+      const requests = await decodeRows(rows);
       return requests.filter(({ state }) => filter.states?.includes(state) ?? true);
     },
     async count(filter) {
@@ -39,8 +41,8 @@ export function requestSearches(database: Database, key: Uint8Array): Omit<Reque
       return Number(row.count);
     },
     async unplaced({ after, limit }) {
-      const rows = await withoutPostedCard(database, after).select(["id", "body", "secret"]).limit(limit).execute();
-      return decodeRows(database, rows, key);
+      const rows = await withoutPostedCard(database, after).select(listedColumns).limit(limit).execute();
+      return decodeRows(rows);
     },
   };
 }

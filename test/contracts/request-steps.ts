@@ -1,5 +1,6 @@
 // The store's contract for a large running request, whose steps are stored one by one.
 import assert from "node:assert/strict";
+import type { RequestId } from "../../src/core/ids.ts";
 import type { Store, Tx } from "../../src/core/ports/store.ts";
 import type { Request, StepRecord } from "../../src/core/records/request.ts";
 import { sampleRequest } from "../store/samples.ts";
@@ -60,6 +61,18 @@ export function requestStepRules(rule: Rule): void {
 
     const ended = await store.transact((tx) => revise(tx, () => ({ state: "failed" })));
     assert.deepEqual((await store.requests.get(largeId))?.execution, ended.execution);
+  });
+
+  rule("a list has a request whose row is read apart, in its place among the others", async (store) => {
+    const all = [0, 300_000, 0].map((length, at) =>
+      sampleRequest({ id: `r-000000${at}` as RequestId, createdAt: 10 - at, reason: "x".repeat(length) }),
+    );
+    for (const request of all) await store.transact((tx) => tx.requests.insert(request));
+
+    const lists = [store.requests.list({ limit: 5 }), store.requests.list({ limit: 5 })];
+    assert.deepEqual(await Promise.all(lists), [all, all]);
+    assert.deepEqual(await store.transact((tx) => tx.requests.list({ limit: 5 })), all);
+    assert.deepEqual(await store.requests.unplaced({ after: null, limit: 5 }), all.toReversed());
   });
 
   rule("steps that are recorded together all stay, and one that is rolled back does not", async (store) => {
