@@ -44,6 +44,12 @@ export function isReloadedFor(owner: PodOwner, configMap: JsonObject): boolean {
   return ref.kind.kind !== "Pod" && willReload({ object, template, isUser }, configMap);
 }
 
+/** Such a workload may be reloaded for an object that it does not use. */
+export function hasReloadPatterns(owner: PodOwner): boolean {
+  const keys = [(owner.holder ?? owner).object, owner.template].flatMap((one) => Object.keys(annotationsOf(one)));
+  return keys.some((key) => key.endsWith(".reloader.stakater.com/reload"));
+}
+
 /** Reloader skips a pattern that does not compile. */
 function matches(pattern: string, name: string): boolean {
   try {

@@ -432,3 +432,13 @@ test("all nodes are listed only if none of the first twenty takes the pods", asy
   const moved = await plan(patch("deployment/stock", template({ spec: { nodeSelector: { pool: "tail" } } })));
   assert.deepEqual(harmsOf(moved), []);
 });
+
+test("a changed ConfigMap affects its users and those that Reloader restarts by its name, and no other", async () => {
+  const reloaded = app("reloaded");
+  const annotations = { "configmap.reloader.stakater.com/reload": "fla.*" };
+  harness.sample.objects.put({ ...reloaded, metadata: { ...reloaded.metadata, annotations } });
+
+  const planned = await plan(patch("configmap/flags", { data: { FAST: "0" } }));
+  const names = placesOf(planned).map(({ name }) => name);
+  assert.deepEqual([...new Set(names)].toSorted(), ["reloaded", "solo"]);
+});

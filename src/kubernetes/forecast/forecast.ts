@@ -1,6 +1,7 @@
 // Says what the cluster will do after a plan, from the objects before and after it and those around them.
 // It does not know the verb. It reads only what a difference can concern, so a restart costs no call.
 
+import { timeSlices } from "../../core/async/event-loop.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Found, Reader } from "../affected/reader.ts";
 import { checkBudget } from "./budgets.ts";
@@ -40,7 +41,9 @@ export async function forecast(
 
   const outlooks: Outlook[] = [];
   const ofWrites: Finding[] = [];
+  const pause = timeSlices();
   for (const write of around.writes) {
+    await pause();
     const { findings, outlook } = await followRollout(around, write);
     if (outlook !== undefined) outlooks.push(outlook);
     ofWrites.push(...findings, ...(await checkWrite(around, write)));

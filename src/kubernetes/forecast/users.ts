@@ -5,8 +5,8 @@ import { resourceName } from "../../core/kube/kube.ts";
 import { workloadResources } from "../affected/workloads.ts";
 import { changedKeys } from "../changed-keys.ts";
 import { hasEnded, toPodOwners } from "../config-maps/pod-owners.ts";
-import { isRecreated, isReferred, readsAnyKey } from "../relations/references.ts";
-import { isReloadedFor } from "../reloader.ts";
+import { isRecreated, isReferred, listReferences, readsAnyKey } from "../relations/references.ts";
+import { hasReloadPatterns, isReloadedFor } from "../reloader.ts";
 import { type Finding, risk, touched, unlisted, type Write } from "./finding.ts";
 import type { Listing, Scope, Surroundings } from "./surroundings.ts";
 import {
@@ -27,7 +27,8 @@ export async function checkUsers(around: Surroundings, write: Write): Promise<re
   const keys = changedKeys(valuesOf(write.before), valuesOf(write.after));
   if (write.after === null ? isRecreated(named) : keys.length === 0) return [];
 
-  const { users, gaps } = await listUsers(around, write.object);
+  const { candidates, gaps } = await listUsers(around, write.object);
+  const users = candidates.filter(({ names, hasPatterns }) => hasPatterns || names.has(named.name));
   if (write.before === null) return usersOfCreated(write, users, keys);
 
   const running = users.filter((user) => !isEndedJob(user));
@@ -37,7 +38,13 @@ export async function checkUsers(around: Surroundings, write: Write): Promise<re
   return [...harms, ...affected, ...unlisted(write, gaps)];
 }
 
-type Users = { readonly users: readonly User[] } & Pick<Listing, "gaps">;
+interface Candidate extends User {
+  /** Of all that its pods refer to, whatever the kind. */
+  readonly names: ReadonlySet<string>;
+  readonly hasPatterns: boolean;
+}
+
+type Users = { readonly candidates: readonly Candidate[] } & Pick<Listing, "gaps">;
 
 /** A manifest may have hundreds of ConfigMaps in one namespace. */
 const usersByNamespace = memoizeWeak((_: Surroundings) => new Map<string, Promise<Users>>());
@@ -51,11 +58,13 @@ async function readUsers(around: Surroundings, { cluster, namespace }: Scope): P
   const { items, gaps } = await around.next({ cluster, namespace }, [...workloadResources, "jobs.batch", "pods"]);
   const byRef = new Map(items.map((found) => [found.live.ref, found]));
 
-  const users = toPodOwners(items.map(({ live }) => live)).flatMap((owner): readonly User[] => {
+  const candidates = toPodOwners(items.map(({ live }) => live)).flatMap((owner): readonly Candidate[] => {
     const found = byRef.get(owner.ref);
-    return found === undefined ? [] : [{ found, owner, pod: owner.template }];
+    if (found === undefined) return [];
+    const names = new Set(listReferences(owner.template).map(({ name }) => name));
+    return [{ found, owner, pod: owner.template, names, hasPatterns: hasReloadPatterns(owner) }];
   });
-  return { users, gaps };
+  return { candidates, gaps };
 }
 
 /** Only Reloader runs such a Job again. */
