@@ -1,5 +1,5 @@
 // Keeps the pool of connections to one API server, direct or through a proxy, and replaces it when the client certificate changes.
-import type { ConnectionOptions } from "node:tls";
+import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { type Dispatcher, Socks5ProxyAgent } from "undici";
 import type { Clock } from "../../core/ports/clock.ts";
 import { openDispatcher, parseProxy } from "../https/proxy.ts";
@@ -66,9 +66,20 @@ function createDispatcher({ server, proxyUrl, tls }: Route): Dispatcher {
     if (!URL.canParse(proxyUrl)) throw new Error("the kubeconfig's proxy-url is not a valid address");
     return new Socks5ProxyAgent(proxyUrl, { requestTls: tls });
   }
-  const options = { connect: { ...tls, keepAlive: true, keepAliveInitialDelay: 30_000 }, allowH2: false };
+  const connect = { ...withSecureContext(tls), keepAlive: true, keepAliveInitialDelay: 30_000 };
+  const options = { connect, allowH2: false };
   if (proxyUrl !== "") return openDispatcher({ ...options, proxy: parseProxy(proxyUrl, "the kubeconfig's proxy-url") });
   return openDispatcher(isOwnCluster(server) ? { ...options, proxy: null } : options);
+}
+
+/** Otherwise each connection parses the certificates again, and a large release opens one for each watch. */
+function withSecureContext(tls: Tls): ConnectionOptions {
+  try {
+    return { ...tls, secureContext: createSecureContext(tls) };
+  } catch {
+    // Each call then fails with the reason.
+    return tls;
+  }
 }
 
 /** Only pods can reach these addresses, so a proxy can't help, whatever NO_PROXY says. */

@@ -1,5 +1,6 @@
 // Watches one object until its goal, such as a finished rollout, is reached or fails, or the caller aborts.
 
+import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { at, isJsonObject, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { collectionPath, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -105,7 +106,11 @@ async function followFromSharedList(
   if (!listed) return null;
 
   const outcome = evaluateAndReport({ ...listed.object, kind: goal.object.kind.kind });
-  return outcome ?? (await watchFromVersion(parts, goal, listed.resourceVersion, evaluateAndReport)).outcome;
+  if (outcome !== null) return outcome;
+
+  // Hundreds of goals may get their list at once, and each watch opens a connection.
+  await yieldToEventLoop();
+  return (await watchFromVersion(parts, goal, listed.resourceVersion, evaluateAndReport)).outcome;
 }
 
 const resultUnknown: GoalOutcome = { kind: "aborted", message: "The watch ended before the result was known." };
