@@ -43,10 +43,11 @@ export function impliedByPlan(
     environment: environmentOf(object.cluster),
     ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
   });
+  const runsCommand = changes.some(isPodCommand);
   const callQuestions = objects.flatMap((change) => {
     const others = commandsOf(change).filter(
       // The container of a command replaces no workload's image.
-      (cmd) => !isCoveredByCommand(cmd, command) && !(cmd.verb === "set image" && changes.some(isPodCommand)),
+      (cmd) => !isCoveredByCommand(cmd, command) && !(cmd.verb === "set image" && runsCommand),
     );
     const places = placesOfChange(change, environmentOf(change.object.cluster));
     return others.map((other) => ({

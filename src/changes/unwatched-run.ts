@@ -21,8 +21,8 @@ const waitsForRollout = ({ object, before, after }: PreviewedChange): boolean =>
 
 /** A suspended Job, or the template of a paused workload, is only read back, so its request is not called verified. */
 export function startsUnwatchedRun({ changes, goals }: Plan): boolean {
-  const isOnlyReadBack = ({ object }: ObjectChange): boolean =>
-    goals.some((goal) => goal.kind === "present" && fullName(goal.object) === fullName(object));
+  const readBack = new Set(goals.flatMap((goal) => (goal.kind === "present" ? fullName(goal.object) : [])));
+  const isOnlyReadBack = ({ object }: ObjectChange): boolean => readBack.has(fullName(object));
   // A Rollout runs the template of the paused Deployment that it refers to.
   const isFollowed = goals.some((goal) => goal.kind === "status" && goal.object.kind.kind !== "Pod");
   return objectChanges(changes)

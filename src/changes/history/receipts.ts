@@ -1,13 +1,14 @@
 // Tells a request's own writes from those of others, by what the API server returned for them.
 
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Receipt, Write } from "../../core/records/workload-history.ts";
 import { applyManager } from "../../kubernetes/field-managers.ts";
 import { isEntryStamp, isStateStamp } from "../../kubernetes/write-stamps.ts";
 import { isSameObject, toChangedObject } from "./fields.ts";
 
-export function listReceipts({ plan, execution }: Request): readonly Receipt[] {
-  return (execution?.steps ?? []).flatMap((step) => {
+export const listReceipts = memoizeWeak(({ plan, execution }: Request): readonly Receipt[] =>
+  (execution?.steps ?? []).flatMap((step) => {
     const change = plan.changes[step.index];
     // Earlier releases stored only the version.
     const stamps = step.stamps ?? (step.resourceVersion ? [step.resourceVersion] : []);
@@ -16,8 +17,8 @@ export function listReceipts({ plan, execution }: Request): readonly Receipt[] {
     const isAnswered = step.stamps !== undefined && step.state !== "found-done";
     const isComplete = isAnswered && change.call.query.fieldManager === applyManager;
     return [{ object: toChangedObject(change.object), stamps, isComplete }];
-  });
-}
+  }),
+);
 
 const shareStamp = (a: readonly string[], b: readonly string[]): boolean => a.some((stamp) => b.includes(stamp));
 

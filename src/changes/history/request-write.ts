@@ -1,11 +1,12 @@
 // Describes a request of the bot as a write in a workload's history.
 
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, mapAt, numberAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject, type Locator } from "../../core/kube/kube.ts";
 import type { CheckedWorkload } from "../../core/records/after-change.ts";
 import { type Edit, replicasPath } from "../../core/records/edit.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { allObjectChanges, objectChanges } from "../../core/records/plan.ts";
+import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import { changeStartedAt, isOver, type Request } from "../../core/records/request.ts";
 import type { Write, WriteRequest } from "../../core/records/workload-history.ts";
 import { editsBetween } from "../../kubernetes/edits.ts";
@@ -17,12 +18,19 @@ import { listReceipts } from "./receipts.ts";
 /** Beyond this number, the fields count as their common part, such as `spec.template`. */
 const maxFields = 30;
 
+/** The check after a large apply asks about each of its workloads several times. Of two changes, the later one counts. */
+const indexOf = memoizeWeak(({ changes }: Plan) => {
+  const all = allObjectChanges(changes);
+  const own = changes.flatMap((one, at) => (one.kind === "object" ? [[fullName(one.object), at] as const] : []));
+  return { all, byName: new Map(all.map((one) => [fullName(one.object), one])), positions: new Map(own) };
+});
+
 /** Returns null if the request has written nothing that affects the object. `known` saves comparing its sides again. */
 export function toWrite(request: Request, object: Locator, known?: Write): Write | null {
   const startedAt = changeStartedAt(request);
   const checked = request.afterChange?.workloads.find((workload) => fullName(workload.object) === fullName(object));
   const own = findChange(request, object);
-  const changes = checked === undefined ? [] : allObjectChanges(request.plan.changes);
+  const changes = checked === undefined ? [] : indexOf(request.plan).all;
   const change = own ?? changes.find((one) => fullName(one.object) === checked?.through) ?? changes[0];
   const progress = findProgress(request, object);
   if (startedAt === null || change === undefined || progress === "none") return null;
@@ -42,12 +50,12 @@ export function toWrite(request: Request, object: Locator, known?: Write): Write
 }
 
 export const findChange = ({ plan }: Request, object: Locator): PreviewedChange | undefined =>
-  allObjectChanges(plan.changes).findLast((change) => fullName(change.object) === fullName(object));
+  indexOf(plan).byName.get(fullName(object));
 
 /** A plan that stopped halfway did not reach all of its objects. A failed upgrade may have reached any. */
 export function findProgress(request: Request, object: Locator): "none" | "unsure" | "written" {
   const { changes } = request.plan;
-  const own = changes.findLastIndex((one) => one.kind === "object" && fullName(one.object) === fullName(object));
+  const own = indexOf(request.plan).positions.get(fullName(object)) ?? -1;
   const steps = request.execution?.steps.filter(({ index }) => own === -1 || index === own) ?? [];
   if (steps.some(({ state }) => state === "written" || state === "found-done")) return "written";
   const isUnsent = steps.every(
@@ -103,7 +111,7 @@ function summarize(request: Request, checked?: CheckedWorkload, own?: PreviewedC
   const before = checked?.before;
   const reverts = plan.returns?.request ?? undoes?.request ?? plan.applied?.undoes;
   const hadTrouble = !before || before.ready === 0 || before.restarting + before.stuck > 0 || !!before.troubles?.length;
-  const changes = allObjectChanges(plan.changes);
+  const changes = indexOf(plan).all;
   const names = [...new Set([...changes, ...(afterChange?.workloads ?? [])].map(({ object }) => object.name))];
   const isListed = names.length <= maxFields && changes.every(({ deploys }) => deploys === undefined);
   const receipts = listReceipts(request);
@@ -113,7 +121,7 @@ function summarize(request: Request, checked?: CheckedWorkload, own?: PreviewedC
     ...(isListed && { names }),
     ...(changes.some(({ call }) => call.query.fieldManager === applyManager) && { isApply: true }),
     isDone: state === "done",
-    isIndirect: own === undefined || !objectChanges(plan.changes).includes(own),
+    isIndirect: own === undefined || !plan.changes.includes(own),
     hasReturn: plan.timed?.wayBack !== undefined && request.timedEnd === undefined,
     wasWell: !hadTrouble && afterChange?.toldBetterAt === undefined,
     ...(reverts && { reverts }),

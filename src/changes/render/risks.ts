@@ -1,5 +1,6 @@
 // Renders a plan's risks. Those that nearly every pod has take one line, so that they don't push the change out of sight.
 
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { bold, type Icon, type Piece } from "../../core/messages/message.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
@@ -50,7 +51,7 @@ export function riskPartsAround(risks: readonly RiskFact[], introduction: readon
 }
 
 /** A workload that leaves the restricted level, or moves to `latest`, has a higher level and is not among them. */
-export function findCommonRisks({ risks, changes }: Plan): ReadonlySet<RiskFact> {
+export const findCommonRisks = memoizeWeak(({ risks, changes }: Plan): ReadonlySet<RiskFact> => {
   const created = new Set(
     allObjectChanges(changes).flatMap(({ operation, object }) => (operation === "create" ? fullName(object) : [])),
   );
@@ -59,7 +60,7 @@ export function findCommonRisks({ risks, changes }: Plan): ReadonlySet<RiskFact>
       .filter(({ kind, isKnown }) => isKnown !== true && (kind === "pod-baseline" || kind === "mutable-tag"))
       .filter(({ level, object }) => level === "low" || (level === "medium" && created.has(object))),
   );
-}
+});
 
 export function commonRiskParts(risks: readonly RiskFact[]): readonly Piece[] {
   if (risks.length === 0) return [];

@@ -1,11 +1,12 @@
 // Prepares a plan's risks for people: the harms that lead a card, and one line for all deletions that it lists anyway.
 
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { fullName, isEviction, type ObjectRef, resourceName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 
 /** Objects that the plan itself deletes are only counted, since its changes name each. */
-export function shownRisks({ risks, changes }: Plan): readonly RiskFact[] {
+export const shownRisks = memoizeWeak(({ risks, changes }: Plan): readonly RiskFact[] => {
   const deleted = new Map(
     objectChanges(changes)
       .filter(({ operation, call }) => operation === "delete" && !isEviction(call))
@@ -23,7 +24,7 @@ export function shownRisks({ risks, changes }: Plan): readonly RiskFact[] {
     if (objects.length === 1) return group;
     return { ...first, object: "", says: `${countObjects(objects)} are deleted. ${first.ofSeveral ?? ""}`.trim() };
   });
-}
+});
 
 function countObjects(objects: readonly ObjectRef[]): string {
   const isOneKind = new Set(objects.map(resourceName)).size === 1;

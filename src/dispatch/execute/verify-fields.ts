@@ -1,5 +1,6 @@
 // Verifies a change that rolls nothing out, by checking that the object still holds what was written.
 import type { V1Job } from "@kubernetes/client-node";
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, type Kube } from "../../core/kube/fields.ts";
 import { fullName, type KubeObject, resourceName } from "../../core/kube/kube.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
@@ -30,7 +31,7 @@ export async function verifyFields(
   if (found.kind === "aborted" && !signal.aborted && (await isUnreadableSecret(cluster, goal)))
     return { kind: "reached", message: `${name} was stored as approved. The bot may not read it back.` };
   if (found.kind !== "reached") return found;
-  const change = objectChanges(plan.changes).find((item) => fullName(item.object) === name);
+  const change = changesByName(plan).get(name)?.[0];
   if (change === undefined) return { kind: "reached", message: `${name} is there.` };
   const live = last !== undefined && changeSubresource(change) === undefined ? last : await readFresh(cluster, change);
   if (isRefusal(live)) return { kind: "aborted", message: live.message };
@@ -43,6 +44,10 @@ export async function verifyFields(
   const message = `Job ${goal.object.name} is suspended, so the bot did not wait for it.`;
   return { kind: "reached", message, facts: { isUnverified: true } };
 }
+
+const changesByName = memoizeWeak(({ changes }: Plan) =>
+  Map.groupBy(objectChanges(changes), ({ object }) => fullName(object)),
+);
 
 const isSuspendedJob = (job: Kube<V1Job>): boolean => at(job, "spec", "suspend") === true;
 

@@ -4,7 +4,7 @@ import { briefValue } from "../../changes/format.ts";
 import { kindOfChange, kindOfPlan } from "../../changes/kinds/index.ts";
 import { lineDrift } from "../../changes/kinds/line-drift.ts";
 import { changeView } from "../../changes/view.ts";
-import { digestOf } from "../../core/json/digest.ts";
+import { digestOf, sameJson } from "../../core/json/digest.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
 import { describeAffected } from "../../core/policy/affected.ts";
@@ -80,7 +80,7 @@ export function planDrift(before: Plan, after: Plan): readonly string[] {
   const now = new Map(objectChanges(after.changes).map((change) => [changeName(change), change]));
   return objectChanges(before.changes).flatMap((change) => {
     const newer = now.get(changeName(change));
-    if (newer === undefined) return [];
+    if (newer === undefined || sameJson(change.before, newer.before)) return [];
     // If a plan was made before its objects were redacted, its values are not known to be harmless.
     const hides = change.shown !== undefined || newer.shown !== undefined;
     const then = changeSides({ ...change, isCopy: true, shown: { before: change.before, after: newer.before } });

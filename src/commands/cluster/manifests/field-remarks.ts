@@ -1,5 +1,6 @@
 // Says how an applied object will differ from its manifest, and whose fields the apply replaces or removes.
 
+import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { sameJson } from "../../../core/json/digest.ts";
 import { at, type JsonObject } from "../../../core/json/json.ts";
 import { fieldManager, fullName, kindTitle } from "../../../core/kube/kube.ts";
@@ -24,7 +25,7 @@ export interface FieldRemarks {
 const maxNames = 3;
 
 /** Also for an unchanged object, which may keep fields that its manifest lacks. */
-export function fieldRemarks(prepared: PreparedDocument): FieldRemarks {
+export const fieldRemarks = memoizeWeak((prepared: PreparedDocument): FieldRemarks => {
   const { ref, live, after } = prepared;
   const title = `${kindTitle(ref.kind)} ${ref.name}`;
   const duplicates = prepared.duplicates.map(
@@ -57,7 +58,7 @@ export function fieldRemarks(prepared: PreparedDocument): FieldRemarks {
     (text) => `${title} keeps ${text}, which is not in the manifest.`,
   );
   return { highlights: [...highlights, ...state], notes, risks };
-}
+});
 
 /** What an earlier apply has set shows in the diff, and what controllers set is expected. */
 function namedManagers(live: JsonObject, after: JsonObject): readonly Manager[] {

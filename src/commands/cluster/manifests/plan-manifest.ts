@@ -1,5 +1,6 @@
 // Plans a manifest as one release: its objects, the release that they belong to, and what the file no longer has.
 
+import { mapInSlices } from "../../../core/async/event-loop.ts";
 import type { PastApply } from "../../../core/ports/applied-releases.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { type Member, memberKey } from "../../../core/records/applied-release.ts";
@@ -121,8 +122,8 @@ async function planFile(ports: ApplyPorts, args: ApplyArgs, context: ManifestCon
   };
   const entries = await planEntries(fileContext, { manifests, text: args.manifest, documents: objects });
   if (isRefusal(entries)) return entries;
-  const ofFields = entries.flatMap(({ prepared }) => (prepared === undefined ? [] : fieldRemarks(prepared).notes));
-  const notes = [...documents.flatMap(yamlCoercionNotes), ...cluster.hide(ofFields)];
+  const ofFields = await mapInSlices(entries, ({ prepared }) => (prepared ? fieldRemarks(prepared).notes : []));
+  const notes = [...documents.flatMap(yamlCoercionNotes), ...cluster.hide(ofFields.flat())];
   return { cluster, clusterUid, entries, known, notes };
 }
 
