@@ -1,5 +1,6 @@
 // Says which verbs would make the same difference to an object. It reads only the object before and after.
 
+import { getOrCompute, memoizeWeak } from "../core/async/memoize.ts";
 import { sameJson } from "../core/json/digest.ts";
 import { at, type Json, textAt } from "../core/json/json.ts";
 import { resourceName } from "../core/kube/kube.ts";
@@ -65,8 +66,15 @@ const unknownArgs: Readonly<Record<string, readonly string[]>> = {
   sync: ["noFetch"],
 };
 
+/** The risks, the policy and each check of a freeze ask about the same change. */
+const effectsOf = memoizeWeak((_: Difference) => new Map<string, readonly Synonyms[]>());
+
 /** `typed` holds the values that somebody typed. Images, replicas and the like are in `equivalentCommands`. */
 export function sameEffects(change: Difference, typed: string): readonly Synonyms[] {
+  return getOrCompute(effectsOf(change), typed, () => findEffects(change, typed));
+}
+
+function findEffects(change: Difference, typed: string): readonly Synonyms[] {
   const { object, before, after } = change;
   const resource = resourceName(object);
   // Workloads may refer to a new ConfigMap already, as to one that was deleted a moment ago.

@@ -1,5 +1,6 @@
 // Shows a change of one Kubernetes object.
 
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { changeSides } from "../../kubernetes/omitted-zeros.ts";
 import { exactDiff } from "../../kubernetes/text-diff.ts";
@@ -10,14 +11,16 @@ import { changedFields, fieldLines, objectView } from "../object.ts";
 import { variableLines } from "./variables.ts";
 import { wholeObject } from "./whole-object.ts";
 
+export const objectDiff = memoizeWeak((change: PreviewedChange): string => {
+  const { before, after } = changeSides(change);
+  return exactDiff(objectView(change).name, before, after);
+});
+
 export function objectDisplay(change: PreviewedChange): ChangeDisplay {
   const { operation, call } = change;
   const object = displayedObject(change);
   const { name, exactName } = objectView(change);
-  const diff = () => {
-    const { before, after } = changeSides(change);
-    return exactDiff(name, before, after);
-  };
+  const diff = () => objectDiff(change);
   return {
     diff,
     card: () => ({ kind: "lines", title: `${operationLabel(change)} ${exactName}`, lines: cardLines(change) }),

@@ -1,5 +1,6 @@
 // Renders all that a plan changes, for the forms that let it run. A large plan gets a summary and further pages.
 
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { mapPiece } from "../../core/messages/map-message.ts";
 import { bold, type Piece } from "../../core/messages/message.ts";
 import { paginate, pieceText } from "../../core/messages/pages.ts";
@@ -56,7 +57,7 @@ function largeSummary(plan: Plan): readonly Piece[] {
 }
 
 /** What would be redacted on the way out gets a tag, which still tells one value from another. */
-function taggedParts(change: PlannedChange): readonly Piece[] {
+export const taggedParts = memoizeWeak((change: PlannedChange): readonly Piece[] => {
   const { name } = changeView(change);
   const withTags = (text: string) => maskText(text, "prose", diffMask(name));
   const isMaskedByOrigin = ["object", "release", "commit", "procedure"].includes(change.kind);
@@ -65,7 +66,7 @@ function taggedParts(change: PlannedChange): readonly Piece[] {
       ? { ...piece, text: maskText(piece.text, "plan", diffMask(name)), isMaskedByOrigin }
       : mapPiece(piece, withTags),
   );
-}
+});
 
 function wholeParts(change: PlannedChange): readonly Piece[] {
   const display = changeDisplay(change);

@@ -1,5 +1,8 @@
 // Says which requests have so many changes that their steps are counted, and not shown one by one.
 
+import { mapInSlices } from "../async/event-loop.ts";
+import type { PreviewedChange } from "./object-change.ts";
+import { objectChanges } from "./plan.ts";
 import type { Plan } from "./types/plan.ts";
 import type { Request, StepRecord } from "./types/request.ts";
 
@@ -9,6 +12,11 @@ const maxListedChanges = 20;
 export const largeCardIntervalMs = 3_000;
 
 export const isLargePlan = ({ changes }: Pick<Plan, "changes">): boolean => changes.length > maxListedChanges;
+
+/** Calls a memoized function for each object, in slices, so that code which can't yield finds the results. */
+export async function cacheIfLarge(plan: Plan, memoized: (change: PreviewedChange) => unknown): Promise<void> {
+  if (isLargePlan(plan)) await mapInSlices(objectChanges(plan.changes), memoized);
+}
 
 const ordinaryStates: readonly StepRecord["state"][] = ["intended", "written", "found-done"];
 

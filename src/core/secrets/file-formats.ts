@@ -76,7 +76,8 @@ export function* formatSpans(text: string): Iterable<Span> {
 
   const isMessage = messagesOfFile(text);
   compiled ??= formats.map((source) => new RegExp(source, "dgim"));
-  for (const format of compiled)
+  // `matchAll` copies its pattern, which costs more than searching a short value.
+  for (const format of compiled.filter((one) => text.search(one) !== -1))
     for (const { 0: whole, groups: { name, value: written = "" } = {}, indices } of text.matchAll(format)) {
       const quote = /^(["']).*\1$/.test(written) ? 1 : 0;
       const value = written.slice(quote, written.length - quote);

@@ -1,6 +1,6 @@
 // Masks objects for display. It hides more of what a cluster stores than of what a requester wrote, which approvers must read.
 import type { Steps } from "../async/steps.ts";
-import type { Json } from "../json/json.ts";
+import type { Json, JsonObject } from "../json/json.ts";
 import { barePasswordSpans } from "./bare-addresses.ts";
 import { formatSpans } from "./file-formats.ts";
 import { isRandom, randomSpans } from "./random-values.ts";
@@ -44,8 +44,24 @@ export function maskSides<B extends Json, A extends Json>(before: B, after: A, m
   };
 }
 
-const maskByOrigin = <T extends Json>(value: T, mask: Mask, isStored: IsStored): T =>
-  maskFields(value, mask, leafMask(mask, isStored));
+/** The results for objects in which nothing was found. They depend neither on the mask nor on the origin. */
+const withoutFindings = new WeakMap<object, Json>();
+
+/** Searches an object that never changes, so that masking it costs nothing later if it has no secret. */
+export function searchAhead(object: JsonObject | null): void {
+  let hasFindings = false;
+  const found = <Result>(result: Result): Result => {
+    hasFindings = true;
+    return result;
+  };
+  const masked = maskByOrigin(object, found, () => found(true));
+  if (object !== null && !hasFindings) withoutFindings.set(object, masked);
+}
+
+function maskByOrigin<T extends Json>(value: T, mask: Mask, isStored: IsStored): T {
+  const known = typeof value === "object" && value !== null ? withoutFindings.get(value) : undefined;
+  return (known as T | undefined) ?? maskFields(value, mask, leafMask(mask, isStored));
+}
 
 export function leafMask(mask: Mask, isStored: IsStored): MaskLeaf {
   const hide = (secret: string) => mask(secret, "assigned secret");

@@ -4,11 +4,13 @@ import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { withApprovedBinding } from "../../changes/bound-fields.ts";
 import type { Identities } from "../../changes/change-view.ts";
 import { identityKey, systemKey } from "../../changes/effect.ts";
+import { sameEffects } from "../../changes/same-effects.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { DryRunDraft } from "../../core/ports/owner.ts";
 import { noSpans } from "../../core/ports/spans.ts";
 import { committedObjects, findCommit } from "../../core/records/git.ts";
+import { cacheIfLarge } from "../../core/records/large-request.ts";
 import { findMembership } from "../../core/records/membership.ts";
 import { type Draft, effectChanges, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse, withoutDetail } from "../../core/refusal.ts";
@@ -137,6 +139,7 @@ async function buildPlan(deps: PlanContext, ports: Ports, input: PlanInput): Pro
   const whole = assemblePlan({ action, draft: withRisks, changes: identified, key: input.digestKey, identities });
   const ownRoles = await ports.checkOwnRoles?.(whole);
   if (ownRoles) return ownRoles;
+  await cacheIfLarge(whole, (change) => sameEffects(change, ""));
   const forecast = await ports.withAffected(withEffectRisks(whole, action), ports.clusters);
   const lowered = await lowerHarmlessRestarts(ports.clusters, await lowerHarmlessDeletions(ports.clusters, forecast));
   const plan = await withRestoration(
@@ -159,7 +162,8 @@ interface Parts {
 }
 
 function assemblePlan({ action, draft, changes, key, identities }: Parts): Plan {
-  const risks = sortRisks([...riskFactsOf(changes, draft.access), ...withoutSparedBudgets(draft.risks, changes)]);
+  const catalogued = riskFactsOf(changes, draft.access);
+  const risks = sortRisks([...catalogued, ...withoutSparedBudgets(draft.risks, changes)]);
   const meaning = {
     verb: action.name,
     schema: planSchema(action, { changes }),
@@ -172,7 +176,8 @@ function assemblePlan({ action, draft, changes, key, identities }: Parts): Plan 
     ...(draft.access === undefined ? {} : { access: draft.access }),
   };
   const notes = [...keptPodNotes(changes), ...draft.notes];
-  const lasting = [...riskFactsOf(withoutPodCounts(changes), draft.access), ...draft.risks];
+  const countsPods = objectChanges(changes).some(({ pods }) => pods !== undefined);
+  const lasting = [...(countsPods ? riskFactsOf(withoutPodCounts(changes), draft.access) : catalogued), ...draft.risks];
   const digest = planDigest({ ...meaning, risks: lasting }, key, identities);
   return { ...draft, ...meaning, notes, digest };
 }

@@ -1,11 +1,15 @@
 // Stores a plan and its policy decision as a new request, with its card.
 
 import { openRequest } from "../../approvals/lifecycle/open-request.ts";
+import { objectDiff } from "../../changes/display/object.ts";
 import { checkRunnable } from "../../changes/runnable.ts";
 import { newNonce, newRequestId } from "../../core/ids.ts";
 import { isOngoing } from "../../core/records/incident-status.ts";
+import { cacheIfLarge } from "../../core/records/large-request.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { markedAsInDrill, type Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { searchAhead } from "../../core/secrets/mask-by-origin.ts";
 import { checkDemandedUndo } from "../decide/demanded-undo.ts";
 import { votersFor } from "../decide/eligibility.ts";
 import { followMerges } from "../decide/incident-guard.ts";
@@ -26,6 +30,7 @@ export async function createRequest(deps: Deps, input: NewRequest): Promise<Crea
   const opened = await open(deps, input);
   if (isRefusal(opened)) return opened;
 
+  await cacheIfLarge(opened.request.plan, prepareToStore);
   const withCall = await withFirstCall(deps, opened.request);
   const card = await cardContext(deps, opened.request, input);
   const next = { input, opened: opened.request, effects: opened.effects, withCall, forCard: card.known };
@@ -41,6 +46,14 @@ export async function createRequest(deps: Deps, input: NewRequest): Promise<Crea
     deps.nudge();
   }
   return creation;
+}
+
+/** The transaction redacts each object for the store, and attaches its diff to the card. */
+function prepareToStore(change: PreviewedChange): void {
+  const { before, after } = change.shown ?? change;
+  searchAhead(before);
+  searchAhead(after);
+  objectDiff(change);
 }
 
 function checkPlan(deps: Deps, { plan, question, undoes }: NewRequest): Refusal | null {

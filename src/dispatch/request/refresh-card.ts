@@ -1,6 +1,8 @@
 // Updates a card with its possible approvers or its progress, outside the transaction that stores the request.
 
+import { objectDiff } from "../../changes/display/object.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
+import { cacheIfLarge } from "../../core/records/large-request.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
@@ -22,6 +24,7 @@ export async function refreshCard(deps: RefreshCardDeps, request: Request, progr
 async function putCard(deps: RefreshCardDeps, request: Request, progress: Progress | null): Promise<void> {
   if (isApprovedWithRun(request)) return;
   if (progress === null && request.state !== "pending" && request.state !== "planned") return;
+  if (request.state === "planned") await cacheIfLarge(request.plan, objectDiff);
   const missing = progress === null ? (await cardStatus(deps, request)).missing : undefined;
   await deps.store.transact(
     async (tx) => {

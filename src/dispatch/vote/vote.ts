@@ -7,11 +7,13 @@ import { checkVote } from "../../approvals/quorum/may-vote.ts";
 import { requiredStepUp } from "../../approvals/quorum/step-up.ts";
 import { notPostedRefusal } from "../../changes/render/held-card.ts";
 import { formatState, sentence } from "../../changes/render/request.ts";
+import { taggedParts } from "../../changes/render/whole-plan.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { code, type Message, message, person } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
 import type { CardOrigin, Origin, Reply, VoteForm, VoteInput } from "../../core/ports/surface.ts";
+import { cacheIfLarge } from "../../core/records/large-request.ts";
 import { hasCard, isToldByPager } from "../../core/records/paged.ts";
 import type { Request, StepUpProof } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -83,6 +85,8 @@ async function isOutsideChannel(
 }
 
 export async function formFacts(deps: Deps, shown: Parameters<typeof formContext>[1]): Promise<FormFacts> {
+  // First, so that the lookups do not lose their time to it.
+  await cacheIfLarge(shown.request.plan, taggedParts);
   const context = await formContext(deps, shown);
   return { ...context, isMatched: matchedRiskFilter(deps.policy(), shown.request) };
 }
