@@ -87,14 +87,12 @@ describe("slack faults", () => {
   });
 
   test("an app comes back after a cut and after a refresh", async () => {
-    const { slack: local, stop } = await startBoltHarness(answering);
+    const { slack: local, app, stop } = await startBoltHarness(answering);
     for (const cut of [local.closeSockets, () => local.sendDisconnect("refresh_requested")]) {
-      const before = opened(local);
+      // After a refresh, the old connection is still open while Bolt asks for the next.
+      const connected = new Promise((resolve) => app.receiver.client.once("connected", resolve));
       cut();
-      await local.waitUntil(
-        () => (opened(local) > before && local.connections() === 1 ? true : undefined),
-        "a connection",
-      );
+      await connected;
       assert.equal((await local.as(ANA).command("#payments", "/ops")).ok, true);
     }
     await stop();
