@@ -16,10 +16,8 @@ updates:
       minor-and-patch:
         update-types: [minor, patch]
     ignore:
-      # Node itself and its types stay on one major version.
+      # Node's types stay on the major version that the package demands.
       - dependency-name: "@types/node"
-        update-types: ["version-update:semver-major"]
-      - dependency-name: "node-*"
         update-types: ["version-update:semver-major"]
 
   - package-ecosystem: github-actions

@@ -14,7 +14,7 @@ const libraries = [
   // It finds its WebAssembly by `__dirname`, which only a CommonJS file has.
   "libpg-query",
   // Of @kubernetes/client-node.
-  ...["isomorphic-ws", "jsonpath-plus", "socks", "socks-proxy-agent", "tar-fs"],
+  ...["isomorphic-ws", "socks", "socks-proxy-agent", "tar-fs"],
   // Of undici: an HTTP parser that is off by default.
   ...["../milo/simd.js", "../milo/no-simd.js"],
   // Of @slack/bolt: a receiver and an installer that the bot does not use, and character sets that Slack does not send.

@@ -81,7 +81,7 @@ async function installsAndRollsBack(t: TestContext, ...args: readonly string[]):
   await demo.stop();
 }
 
-test("a package that was built here serves the demo where it is installed, by an older Node too", {
+test("a package that was built here serves the demo where it is installed, and an older Node is told why not", {
   timeout,
 }, async (t) => {
   const { folder } = await installedPackage();

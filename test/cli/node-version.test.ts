@@ -10,3 +10,7 @@ test("any Node before the one that package.json demands is too old", () => {
     assert.match(checkNodeVersion(version), new RegExp(`^Countersign needs Node 26 or newer, and this is ${version}`));
   for (const version of ["26.0.0", "26.15.1", "100.0.0"]) assert.equal(checkNodeVersion(version), null, version);
 });
+
+test("a Node that was built without Temporal is refused at the start", () => {
+  assert.match(checkNodeVersion("26.15.1", false), /needs a Node with Temporal/);
+});

@@ -13,7 +13,14 @@ const variable = (name: string, value: string): string => shown({ name, value })
 
 test("Guarantee (secrets): A long hexadecimal value in a spec is hidden, whatever its length", () => {
   for (const value of [hex40, hex64, hex64.toUpperCase(), hex64.slice(0, 48)]) {
-    for (const name of ["HOOK_MAC", "HMAC_SHA256", "ENCRYPTION_HASH", "HMAC_RAW", "PEPPER_CHECKOUT"])
+    for (const name of [
+      "HOOK_MAC",
+      "HMAC_SHA256",
+      "SIGN_WITH_HMAC_SHA256",
+      "ENCRYPTION_HASH",
+      "HMAC_RAW",
+      "PEPPER_CHECKOUT",
+    ])
       assert.equal(variable(name, value), "***", name);
     assert.match(variable("FEED", `https://feed.example/v1/${value}`), /^https:\/\/feed\.(?:example\/v1\/)?\*{3}$/);
     assert.deepEqual(shown({ args: ["--pepper", value, `--mac=${value}`] }).args, ["--pepper", "***", "--mac=***"]);

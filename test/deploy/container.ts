@@ -2,6 +2,7 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { loaderPath } from "./loader-path.ts";
 
 /** Debian's package tini; the image takes it from there too. */
 const tiniPlaces = ["/usr/bin/tini-static"];
@@ -16,8 +17,9 @@ export function addBase(image: string): void {
   copyFileSync(tini, join(image, "usr/bin/tini"));
   const linked = execFileSync("ldd", [join(image, "usr/bin/node")], { encoding: "utf8" });
   for (const [library] of linked.matchAll(/\/\S+\.so\S*/g)) {
-    mkdirSync(dirname(join(image, library)), { recursive: true });
-    copyFileSync(library, join(image, library));
+    const copy = join(image, loaderPath(library));
+    mkdirSync(dirname(copy), { recursive: true });
+    copyFileSync(library, copy);
   }
   for (const place of ["proc", "dev", "tmp", "state"]) mkdirSync(join(image, place), { recursive: true });
 }

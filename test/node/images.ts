@@ -13,7 +13,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
+import { loaderPath } from "../deploy/loader-path.ts";
 import { unpacked } from "./programs.ts";
 
 /** containerd speaks plain HTTP to this name. */
@@ -51,9 +52,8 @@ export const busyboxLayer = (): Buffer =>
 /** The shared libraries of this machine that the program loads. */
 export const librariesLayer = (program: string): Buffer =>
   layerOf({}, (root) => {
-    // Without this machine's cache of paths, the loader finds a library only in its default folders.
     for (const [path] of execFileSync("ldd", [program], { encoding: "utf8" }).matchAll(/\/\S+(?= \()/g))
-      cpSync(realpathSync(path), join(root, /^\/(usr\/)?lib/.test(path) ? path : `/usr/lib/${basename(path)}`));
+      cpSync(realpathSync(path), join(root, loaderPath(path)));
   });
 
 async function send(url: string, init: RequestInit): Promise<Headers> {

@@ -4,8 +4,8 @@ import type { Span } from "./secret-spans.ts";
 
 const publicName =
   /(?:^|_)(?:[gu]{0,2}id|sha\d*|md5|digest|checksum|hash|etag|integrity|fingerprint|thumbprint|commit|rev|revision|version|release|build|trace|traceparent|tag|ref|image|name|namespace|host|hostname|bucket|arn|handle|serial|cipher|ca|ca_bundle|crt|cert|certificate|authority|pub|pub(?:lic)?_?key|site_?key)s?_(?:data_)?$/;
-/** The algorithm in `HMAC_SHA256` is that of a key. */
-const keyName = /(?:^|(?<!with)_)(?:hmac|encryption|signing|pepper|salt)_(?:\w+_)?(?:sha\d*|md5|hash)_$/;
+/** The algorithm in `HMAC_SHA256` is that of a key. `PBKDF2WithHmacSHA256` only names an algorithm. */
+const keyName = /(?:^|(?<!pbkdf2_with|pbewith)_)(?:hmac|encryption|signing|pepper|salt)_(?:\w+_)?(?:sha\d*|md5|hash)_$/;
 
 function isPublicName(name: string): boolean {
   const words = toSnakeCase(name);
