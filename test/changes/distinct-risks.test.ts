@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { plannedUndoParts } from "../../src/changes/render/auto-undo.ts";
 import { riskParts, shortenedRisks } from "../../src/changes/render/risks.ts";
+import { shownRisks } from "../../src/changes/render/shown-risks.ts";
 import { plannedReturnParts } from "../../src/changes/render/timed-edit.ts";
 import { pieceText } from "../../src/core/messages/pages.ts";
 import { ownershipFacts } from "../../src/kubernetes/ownership.ts";
@@ -26,12 +27,18 @@ test("a sentence that different risks share appears once, and no risk is lost", 
   const risks = risksOf("abcd", (name) => `Pod ${name} is killed. It may still run.`);
   assert.match(
     textOf(riskParts(risks)),
-    /Pod a is killed\. It may still run\. \(4 objects: a, b, c and d\) Pod b is killed\. Pod c is killed\. And 1 more of this kind: d\.$/,
+    /Pod a is killed\. It may still run\. \(4 objects: a, b, c and d\) Pod b is killed\. Pod c is killed\. This kind of risk also applies to d\.$/,
   );
   assert.deepEqual(
     shortenedRisks(risks).map(({ says }) => says),
     ["Pod d is killed."],
   );
+});
+
+test("a release gives one count of its objects, also if it restarts many", () => {
+  const risks = [77, 15].map((count) => ({ kind: "large-change", level: "medium", says: `${count}.`, object: "" }));
+  assert.deepEqual(shownRisks({ risks, changes: [], applied: {} }), [risks[0]]);
+  assert.deepEqual(shownRisks({ risks, changes: [] }), risks);
 });
 
 test("an object that only inherits the labels of Argo CD, Flux or Helm has none of their risks", () => {

@@ -5,6 +5,7 @@ import { fullName } from "../../core/kube/kube.ts";
 import { bold, type Icon, type Piece } from "../../core/messages/message.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
+import { formatList } from "../../core/text/format-list.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { withoutRepeats } from "./distinct-risks.ts";
@@ -14,6 +15,7 @@ const levelIcons = { high: "high", medium: "medium", low: "low" } as const satis
 
 /** Further risks of one kind and level are named only by their objects. */
 const maxInFull = 3;
+const maxNamed = 28;
 
 const groupRisks = (risks: readonly RiskFact[]) => [
   ...Map.groupBy(withoutRepeats(risks), (risk) => `${risk.level} ${risk.kind}`).values(),
@@ -27,13 +29,8 @@ export function riskParts(risks: readonly RiskFact[]): readonly Piece[] {
   return groupRisks(risks).flatMap((group): Piece[] => {
     const [first] = group;
     if (first === undefined) return [];
-    const more =
-      group.length > maxInFull
-        ? ` And ${group.length - maxInFull} more of this kind: ${group
-            .slice(maxInFull, 30)
-            .map((risk) => risk.object)
-            .join(", ")}${group.length > 30 ? " …" : ""}.`
-        : "";
+    const others = group.slice(maxInFull).map((risk) => risk.object || "the request as a whole");
+    const more = others.length === 0 ? "" : ` This kind of risk also applies to ${formatList(others, maxNamed)}.`;
     const message = group
       .slice(0, maxInFull)
       .map((risk) => visible(risk.says))

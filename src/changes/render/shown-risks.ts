@@ -6,7 +6,9 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 
 /** Objects that the plan itself deletes are only counted, since its changes name each. */
-export const shownRisks = memoizeWeak(({ risks, changes }: Plan): readonly RiskFact[] => {
+export const shownRisks = memoizeWeak((plan: Plan): readonly RiskFact[] => {
+  const { changes } = plan;
+  const risks = withOneSize(plan);
   const deleted = new Map(
     objectChanges(changes)
       .filter(({ operation, call }) => operation === "delete" && !isEviction(call))
@@ -25,6 +27,13 @@ export const shownRisks = memoizeWeak(({ risks, changes }: Plan): readonly RiskF
     return { ...first, object: "", says: `${countObjects(objects)} are deleted. ${first.ofSeveral ?? ""}`.trim() };
   });
 });
+
+/** The restarts of a release are counted in a second risk, which would contradict the first. The card names them anyway. */
+function withOneSize({ risks, applied }: Plan): readonly RiskFact[] {
+  if (applied === undefined) return risks;
+  const first = risks.find(({ kind }) => kind === "large-change");
+  return risks.filter((risk) => risk.kind !== "large-change" || risk === first);
+}
 
 function countObjects(objects: readonly ObjectRef[]): string {
   const isOneKind = new Set(objects.map(resourceName)).size === 1;
