@@ -51,7 +51,7 @@ test("a release that waits can be cancelled, and its undo names only what was wr
   const { card, says } = await held("stop", { status: 429, retryAfter: 20 });
   assert.match(JSON.stringify(env.now(card).blocks), /Stop trying/, says);
 
-  await env.type(`cancel ${idOf(card)}`);
+  assert.match(await env.type(`cancel ${idOf(card)}`), /is stopped by/);
   const end = await advanceUntil(env, card, hasEnded);
   assert.match(end, /Stopped by ana\. 1 written \(ConfigMap stop-a\), 2 not sent/i);
   assert.doesNotMatch(/Undo: .*/.exec(end)?.[0] ?? "", /stop-[bc]/);
@@ -64,6 +64,38 @@ test("a release that waits can be cancelled, and its undo names only what was wr
   env.clock.jump(30_000);
   await testEnv.idle();
   assert.deepEqual(stored("stop"), ["a"]);
+});
+
+test("while a call of a batch is looked up, the card has the counts and the fault, and a cancel may come again", async () => {
+  cluster.clearFaults();
+  const card = await env.request(Array.from({ length: 21 }, (_, n) => configMap(`many-${n + 10}`, { value: "1" })));
+  cluster.failNext({ method: "PATCH", path: /many-12$/, isDryRun: false }, { status: 503, times: 1 });
+  await approve(testEnv, ben, card);
+
+  const lookingUp = /The bot is finding out what became of a call\..* 503/;
+  const says = await advanceUntil(env, card, lookingUp, 1_000);
+  assert.match(says, /15 of 21 changes were written so far\. 1 has an unknown outcome/);
+  assert.match(await env.type(`request ${idOf(card)}`), lookingUp);
+  assert.match(await env.type(`cancel ${idOf(card)}`), /can't be cancelled now.*Try again in a few seconds/s);
+  assert.match(await advanceUntil(env, card, hasEnded), /is done and verified/);
+});
+
+const message = 'admission webhook "policy.example.com" denied the request: label team is required';
+const denial: Fault = { status: 403, body: JSON.stringify({ kind: "Status", code: 403, message }) };
+
+test("a webhook's denial of a write is refused in the audit log too, and no permission is advised", async () => {
+  const card = await env.request(three("denied"));
+  cluster.failNext({ method: "PATCH", path: /denied-b$/, isDryRun: false }, denial);
+  await approve(testEnv, ben, card);
+
+  assert.match(await advanceUntil(env, card, hasEnded), /team is required\. Change the request so that it meets/);
+  assert.match(await env.type(`audit ${idOf(card)}`), /denied-b\s+was refused:\s+Forbidden/);
+});
+
+test("a denial before the vote names the object", async () => {
+  cluster.failNext({ method: "PATCH", path: /dry-b$/ }, { ...denial, status: 400, times: Infinity });
+  assert.match(await env.send(three("dry")), /Document 2 \(line \d+\), ConfigMap dry-b: Rejected by cluster/);
+  cluster.clearFaults();
 });
 
 test("a Job whose creation got no answer is not created again", async () => {

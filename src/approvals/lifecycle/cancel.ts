@@ -3,7 +3,12 @@
 import { kindOfPlan } from "../../changes/kinds/index.ts";
 import type { Cancellation } from "../../changes/kinds/kind.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import { isBetweenWrites, isHeld, isHeldBetweenCalls } from "../../core/records/applied-progress.ts";
+import {
+  findUnansweredCall,
+  isBetweenWrites,
+  isHeld,
+  isHeldBetweenCalls,
+} from "../../core/records/applied-progress.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { mayDeny } from "../quorum/counting-votes.ts";
@@ -11,7 +16,7 @@ import { closePullRequest, endCalledOff, endWatch, leaveRunning, withdraw } from
 import { cancelLongWork, stopLongWork } from "./cancel-long-work.ts";
 import { cancelWrite } from "./cancel-write.ts";
 import type { Applied, EventOfKind, LifecycleContext } from "./events.ts";
-import { callOffHeld, cancelHeld } from "./hold.ts";
+import { callOffHeld, cancelHeld, refuseForNow } from "./hold.ts";
 import { requestDetailsHint } from "./messages.ts";
 
 /** Before the start, cancels the request. From then on, its kind of change says what cancelling does. */
@@ -84,6 +89,8 @@ function checkMayCancel(request: Request, by: Person): Refusal | null {
 }
 
 function checkMayEnd(request: Request): Refusal | null {
+  if (isWriting(request) && findUnansweredCall(request) !== undefined)
+    return checkNoStepOfRun(request) ?? refuseForNow(request, "the bot is finding out what became of a call");
   if (isWriting(request))
     return refuse(
       "execution-started",

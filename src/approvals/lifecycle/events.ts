@@ -143,8 +143,10 @@ export type ExecutorEvent =
   | { readonly kind: "already-done"; readonly by: RequestId | null; readonly digest: Digest }
   /** `message`: what it waits for, if the card should show that. */
   | ({ readonly kind: "heartbeat"; readonly leaseMs: number; readonly message?: string } & Holder)
-  /** A fault may pass. The holder does nothing more, and recovery goes on at `until`. */
-  | ({ readonly kind: "held"; readonly why: string; readonly until: number } & Holder)
+  /** A fault may pass. The holder does nothing more, and recovery goes on at `until`. No try follows `expiresAt`. */
+  | ({ readonly kind: "held"; readonly why: string; readonly until: number; readonly expiresAt: number } & Holder)
+  /** The next try of a held request is due, and waits for a halt to end. */
+  | { readonly kind: "held-by-halt" }
   | ({ readonly kind: "step-recorded"; readonly step: StepRecord } & Holder)
   /** Changes that waited for an earlier write have had their dry run, and were decided again. */
   | ({ readonly kind: "previewed"; readonly planned: Pick<Plan, "changes" | "services"> } & Holder)

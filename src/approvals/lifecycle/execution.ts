@@ -12,6 +12,7 @@ import { auditEffect } from "./audit-events.ts";
 import type { Applied, Effect, EventOfKind, Holder, LifecycleContext } from "./events.ts";
 import { recoverJob } from "./jobs.ts";
 import { haltedRefusal, requestDetailsHint } from "./messages.ts";
+import { findingOut, heldByHalt, statusAfterStep } from "./running-status.ts";
 
 /** Shows on the card why the request has not started. Repeating the same reason is refused as `already-so`. */
 export function onWaits(request: Request, { message }: EventOfKind<"waits">): Applied | Refusal {
@@ -107,7 +108,8 @@ export function onStepRecorded(
     (a, b) => a.index - b.index,
   );
   const execution = hasLanded(step) ? withoutHold(held.execution) : held.execution;
-  const next: Request = { ...request, execution: { ...execution, steps }, says: step.says };
+  const recorded: Request = { ...request, execution: { ...execution, steps } };
+  const next: Request = { ...recorded, says: statusAfterStep(recorded, step) };
   return { request: next, effects: [stepAudit(next, step), { kind: "card" }] };
 }
 
@@ -132,7 +134,9 @@ function stepAudit(request: Request, step: StepRecord): Effect {
   const isRolledBack = "statement" in command && findSql(changes)?.maintenance === undefined;
   // The host of a plugin reports a refusal only if no write was accepted or lost.
   const isOfPlugin = changes.some((change) => change.kind === "effect" && change.plugin !== undefined);
-  const isUnwritten = state === "not-started" || (state === "refused" && (isRolledBack || isOfPlugin));
+  // The call for an object is recorded as refused only if no earlier one may still arrive.
+  const isOfObject = request.plan.changes[index]?.kind === "object";
+  const isUnwritten = state === "not-started" || (state === "refused" && (isRolledBack || isOfPlugin || isOfObject));
   const known = isUnwritten && { known: "not-written" };
   const outcome = state === "refused" ? "refused" : "failed";
   return auditEffect("write.failed", request, { outcome, details: { ...details, ...known } });
@@ -242,11 +246,12 @@ export function onRecovered(
     );
   const hasWaited = execution.hold?.until === execution.leaseUntil;
   const taken = { ...execution, runner: event.runner, fence: execution.fence + 1, leaseUntil: now + event.leaseMs };
+  const status = request.says === heldByHalt ? findingOut : request.says;
   const next: Request = {
     ...request,
     execution: hasWaited ? { ...taken, resumedAt: now } : taken,
     // Once everything is written, no outcome is in doubt, and the next holder only continues to wait.
-    says: request.state === "executing" && !hasWaited ? "interrupted; checking what was done" : request.says,
+    says: request.state === "executing" && !hasWaited ? "interrupted; checking what was done" : status,
   };
   const evidence = hasWaited ? "it had waited for a fault to pass" : `the lease of ${execution.runner} expired`;
   const details = { state: next.state, evidence, runner: event.runner, fence: execution.fence + 1 };

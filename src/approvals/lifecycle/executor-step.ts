@@ -17,7 +17,7 @@ import {
   onWaits,
   onWrittenAll,
 } from "./execution.ts";
-import { onHeld } from "./hold.ts";
+import { onHeld, onHeldByHalt } from "./hold.ts";
 import { onReplanned, onTick, supersede } from "./progress.ts";
 import { runStep } from "./run-step.ts";
 
@@ -47,6 +47,8 @@ export function applyExecutorEvent(
       return onHeartbeat(request, event, context);
     case "held":
       return onHeld(request, event);
+    case "held-by-halt":
+      return onHeldByHalt(request, context);
     case "step-recorded":
       return onStepRecorded(request, event, context);
     case "previewed":

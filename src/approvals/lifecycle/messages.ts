@@ -11,9 +11,10 @@ export function requestAgainHint({ id }: Pick<Request, "id">): string {
   return `Request the change again. What it was: \`/ops request ${id}\``;
 }
 
-/** "denied by ben", "expired: nobody approved it in time" */
+/** "denied by ben", "expired: nobody approved it in time". The caller adds the full stop. */
 export function formatRequestEnd(request: Pick<Request, "state" | "says" | "endFacts">): string {
-  const { state, says } = request;
+  const { state } = request;
+  const says = request.says.replace(/\.$/, "");
   return says === "" || namesState(request) ? says || state : `${state}, ${says}`;
 }
 

@@ -53,6 +53,13 @@ function intendedVerb({ details }: AuditRecord): string {
   return details.method === "DELETE" ? "delete" : "change";
 }
 
+function failedWriteClause(record: AuditRecord): Text {
+  const why = recordedMessage(record.details);
+  if (record.details.known !== "not-written") return say`it is not known whether ${object(record)} changed: ${why}`;
+  if (record.details.state === "refused") return say`the change of ${object(record)} was refused: ${why}`;
+  return say`${object(record)} was not changed: ${why}`;
+}
+
 const pullRequestTemplate: SentenceTemplate = {
   did: (record) => say`${object(record)}: ${recordedMessage(record.details)}`,
   not: "a call to the Git host went wrong",
@@ -71,10 +78,7 @@ export const executionSentences = {
   },
   "write.failed": {
     did: (record) => say`the change of ${object(record)} went wrong`,
-    not: (record) =>
-      record.details.known === "not-written"
-        ? say`${object(record)} was not changed: ${recordedMessage(record.details)}`
-        : say`it is not known whether ${object(record)} changed: ${recordedMessage(record.details)}`,
+    not: failedWriteClause,
   },
   "pull-request.opened": pullRequestTemplate,
   "pull-request.updated": pullRequestTemplate,

@@ -7,6 +7,7 @@ import { isNoLongerWatched } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { findSqlWrite } from "../../core/sql/write.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import { optionalRest, parsedWord } from "../../core/verbs/params.ts";
 import { parseReason } from "../../core/verbs/reason.ts";
 import { readRequestId } from "./find-request.ts";
@@ -40,10 +41,10 @@ export const cancel = defineOwn({
         ...leftCommitParts(cancelled),
       ]);
     }
-    if (cancelled.state === "unknown") return notice("warn", [code(cancelled.id), `: ${cancelled.says}`]);
+    if (cancelled.state === "unknown") return notice("warn", [code(cancelled.id), ...sentence(`: ${cancelled.says}`)]);
     if (cancelled.execution !== null && findSqlWrite(cancelled.plan.changes) !== null)
       return notice("ok", [code(cancelled.id), ` is ${cancelled.says}`]);
-    const state = cancelled.state === "superseded" ? "stopped" : cancelled.state;
+    const state = cancelled.state === "superseded" || cancelled.state === "failed" ? "stopped" : cancelled.state;
     return message(`${cancelled.id} is ${state}.`, [
       {
         kind: "text",

@@ -19,6 +19,7 @@ import { bold, message, type Part } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { ApprovalStatus, CardHold } from "../../core/ports/requests.ts";
 import type { Review } from "../../core/records/break-glass.ts";
+import { hasOnlyProgress } from "../../core/records/large-request.ts";
 import { type Request, stateDetail } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
@@ -66,6 +67,7 @@ export const request = defineRead({
     };
   },
   answer: ({ found, approvalStatus, cardHold, reviews, verdict, now }, _args, context) => {
+    const hasDetail = stateDetail(found) !== "" && !hasOnlyProgress(found);
     const parts: Part[] = [
       { kind: "heading", icon: stateIcon(found), text: `${found.plan.title}` },
       {
@@ -73,7 +75,7 @@ export const request = defineRead({
         text: [
           bold(`${found.id} ${cardHold === null ? formatState(found) : "waits for its card"}.`),
           ...plannedStartText(found),
-          ...(approvalStatus === null && stateDetail(found) !== "" ? commands(` ${sentence(found.says)}`) : []),
+          ...(approvalStatus === null && hasDetail ? commands(` ${sentence(found.says)}`) : []),
         ],
       },
       ...(verdict === null ? [] : [{ kind: "text", text: [verdict] } as const]),

@@ -16,6 +16,11 @@ export const hasLanded = ({ state }: Pick<StepRecord, "state">): boolean =>
 /** Its call may have been sent, and no result is recorded. */
 export const isInDoubt = ({ state }: Pick<StepRecord, "state">): boolean => state === "intended" || state === "unknown";
 
+/** The first change of an object whose call got no answer, and is not looked up yet. */
+export function findUnansweredCall({ plan, execution }: Request): StepRecord | undefined {
+  return execution?.steps.find(({ state, index }) => state === "unknown" && plan.changes[index]?.kind === "object");
+}
+
 /** Whether a running request has met a fault that may pass, and has written nothing since. */
 export const isHeld = ({ state, execution }: Request): boolean =>
   state === "executing" && execution?.hold !== undefined;

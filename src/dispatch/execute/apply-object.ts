@@ -8,7 +8,7 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ExecutionContext, PlanStep, StepOutcome } from "../handling.ts";
 import { type Held, heldBy, heldByThrottling } from "./hold.ts";
-import { handleRefusal, recordResult } from "./record-result.ts";
+import { formatWithHint, handleRefusal, recordResult } from "./record-result.ts";
 import { replanChange } from "./replan-change.ts";
 import { isRetriedUnderLease, throttleRetriesFor } from "./retry-throttled.ts";
 import { type SendResult, send } from "./send-change.ts";
@@ -83,7 +83,7 @@ function handleResult(attempt: Attempt, result: SendResult): Promise<AttemptOutc
     case "stale":
       return afterConflict(attempt);
     case "refused":
-      return holdOrStop(attempt, result.refusal, `${result.refusal.message} ${result.refusal.hint}`);
+      return holdOrStop(attempt, result.refusal, formatWithHint(result.refusal));
     case "gone":
     case "written":
     case "changed":

@@ -49,7 +49,8 @@ export async function holdRequest(
   }
 
   const delayMs = Math.max(held.afterMs ?? 0, backoffMs(request.execution?.hold?.tries ?? 0, delays));
-  await transition(deps, id, { kind: "held", ...holder, why: held.message, until: Math.min(now + delayMs, expiresAt) });
+  const until = Math.min(now + delayMs, expiresAt);
+  await transition(deps, id, { kind: "held", ...holder, why: held.message, until, expiresAt });
 }
 
 function expiredEnd(request: Request, why: string): Extract<EarlyOutcome, { readonly kind: "stopped" }> {

@@ -6,6 +6,7 @@ import { isPartlyWritten } from "../../core/records/applied-progress.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { type Request, writtenAsApproved } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { withFullStop } from "../../core/text/full-stop.ts";
 import type { ChangeStep, EarlyOutcome, ExecutionContext, StepOutcome } from "../handling.ts";
 import { finishChange, needsFinishing } from "./finish-change.ts";
 import { unknownOutcome } from "./in-doubt.ts";
@@ -60,6 +61,8 @@ export async function handleRefusal(
   return { kind: "stopped", outcome: "failed", message: formatRefused(step, task, message) };
 }
 
+export const formatWithHint = ({ message, hint }: Refusal): string => `${withFullStop(message)} ${hint}`;
+
 export function formatRefused(request: Request, { change }: Task, message: string): string {
   const others = request.plan.changes.length > 1 ? ` ${formatWrittenCount(request)}` : "";
   return `Stopped at ${fullName(displayedObject(change))}: ${message}${others}`;
@@ -74,7 +77,8 @@ export async function stopInDoubt(
 ): Promise<EarlyOutcome> {
   const step = await recordUnsent(execution, request, task, why);
   if (isRefusal(step)) return lostOrHalted(step);
-  return unknownOutcome(task.change, request, `its first call may still arrive late, and no second one landed. ${why}`);
+  const doubt = `the write was not confirmed, and may still arrive late. The bot could not repeat it. ${why}`;
+  return unknownOutcome(task.change, request, doubt);
 }
 
 export const formatStopped = (request: Request, refusal: Refusal): string =>

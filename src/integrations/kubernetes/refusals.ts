@@ -1,12 +1,17 @@
 // Turns the API server's error responses into refusals with a code, a message and a hint.
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse, withCause, withDetail } from "../../core/refusal.ts";
+import { withFullStop } from "../../core/text/full-stop.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Answer } from "./answer.ts";
 import { fieldFaults, withoutPatched } from "./field-faults.ts";
 import type { NoAnswer } from "./request.ts";
 
 const maxSentence = 600;
+
+/** A webhook, an admission policy, Pod Security or a quota refuses. No permission helps against these. */
+const admissionDenial =
+  /admission webhook "[^"]*" denied the request|ValidatingAdmissionPolicy '.*' denied request|violates PodSecurity|(?:exceeded|failed) quota/;
 
 /** Returns a sentence about a failed call: the Status message, never the raw body. Values are removed if it is about Secrets. */
 export function statusSentence(answer: Answer, path: string): string {
@@ -90,6 +95,7 @@ export function toRefusal(cluster: string, answer: Answer, path: string): Refusa
       if (limit !== null) return limit;
       // The bot itself lacks the permission to impersonate this person, or anybody on this resource.
       if (/ cannot impersonate/.test(message)) return impersonationRefusal(cluster, message);
+      if (admissionDenial.test(textAt(answer.body, "message"))) return admissionRefusal(cluster, message);
       return withMissingRight(
         message,
         refuse(
@@ -129,6 +135,14 @@ function checkAdmissionPolicy(cluster: string, answer: Answer): Refusal | null {
   return botRefusal(
     `The admission policy ${name} of cluster ${cluster} refuses it. ${visible(reason).slice(0, maxSentence)}`,
     "No approval changes that. The cluster's admin can make this change with their own account.",
+  );
+}
+
+function admissionRefusal(cluster: string, message: string): Refusal {
+  return refuse(
+    "cluster-forbids",
+    `Forbidden by cluster ${cluster}: ${withFullStop(message)}`,
+    "Change the request so that it meets this rule of the cluster, or ask the cluster's admin about the rule.",
   );
 }
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { step } from "../../../src/approvals/lifecycle/lifecycle.ts";
 import { isRefusal, refuse, withCause } from "../../../src/core/refusal.ts";
+import { plainTime } from "../../../src/core/time/plain-time.ts";
 import { recover } from "../../../src/dispatch/execute/recover.ts";
 import { buttonParts } from "../../../src/dispatch/render/card-buttons.ts";
 import { asker, everyone } from "../../approvals/fixtures.ts";
@@ -53,7 +54,8 @@ for (const [what, script] of [
 
 test("a held request says why, and then sends its change without a fence", async () => {
   const at = await held({ reads: [unchanged], writes: [written] });
-  assert.match(at.stored.says, /^waiting to try again.*The cluster does not answer/);
+  assert.match(at.stored.says, /^waiting to try again: The cluster does not answer\. No new vote is needed\./);
+  assert.ok(at.stored.says.endsWith(` The bot tries until ${plainTime(at.stored.startBy ?? 0)}.`), at.stored.says);
 
   await goOn(at);
   assert.deepEqual([at.stored.state, at.sent, at.stored.execution?.hold], ["done", ["PATCH"], undefined]);

@@ -2,7 +2,6 @@
 
 import type { AppliedReleases } from "../../../core/ports/applied-releases.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import type { ManifestDocument } from "../../../core/ports/manifests.ts";
 import { detailOf, isRefusal, type Refusal, withDetail } from "../../../core/refusal.ts";
 import type { ManifestObject } from "../../../core/refusal-details.ts";
 import type { ConflictingDocument } from "./apply-object.ts";
@@ -38,13 +37,13 @@ interface Attempt {
 interface Manifest {
   readonly attempts: readonly Attempt[];
   /** Joins the errors of these documents. */
-  readonly combine: (errors: readonly { document: ManifestDocument; refusal: Refusal }[]) => Promise<Refusal>;
+  readonly combine: (errors: readonly { document: FileObject; refusal: Refusal }[]) => Promise<Refusal>;
 }
 
 /** Only the policy tells which kinds are closed, so dispatch words the refusal: src/dispatch/decide/closed-kinds.ts. */
 export async function withManifestObjects(refusal: Refusal, manifest: Manifest): Promise<Refusal> {
   const objects: ManifestObject[] = [];
-  const others: { document: ManifestDocument; refusal: Refusal }[] = [];
+  const others: { document: FileObject; refusal: Refusal }[] = [];
   for (const { document, prepared } of manifest.attempts) {
     const object = document.place;
     const isClosed = lacksRight(prepared, object.kind.resource);

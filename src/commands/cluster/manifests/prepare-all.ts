@@ -2,8 +2,9 @@
 
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import type { ManifestDocument, Manifests } from "../../../core/ports/manifests.ts";
+import type { Manifests } from "../../../core/ports/manifests.ts";
 import { detailOf, isRefusal, type Refusal, withDetail, withoutDetail } from "../../../core/refusal.ts";
+import { visible } from "../../../core/text/visible.ts";
 import type { ConflictingDocument } from "./apply-object.ts";
 import { withManifestObjects } from "./closed-kinds.ts";
 import { conflictRefusal } from "./conflicts.ts";
@@ -22,7 +23,7 @@ export interface ParsedManifest {
 }
 
 interface DocumentError {
-  readonly document: ManifestDocument;
+  readonly document: FileObject;
   readonly refusal: Refusal;
 }
 
@@ -66,10 +67,12 @@ async function combinedRefusal(
 
 const formatDocument = ({ index, line }: DocumentError["document"]): string => `Document ${index} (line ${line})`;
 
+const formatObject = ({ place }: FileObject): string => visible(`${place.kind.kind} ${place.name}`);
+
 async function formatError({ document, refusal }: DocumentError, { manifests, text }: ParsedManifest): Promise<string> {
   const where = formatDocument(document);
   const faults = detailOf(refusal, "field-faults")?.faults ?? [];
-  if (faults.length === 0) return `${where}: ${refusal.message}`;
+  if (faults.length === 0) return `${where}, ${formatObject(document)}: ${refusal.message}`;
   const fields = faults.map(({ field }) => field);
   const lines = await manifests.linesOf(text, document.index, fields);
   const message = faults.map(({ field, says }, index) => {

@@ -6,7 +6,7 @@ import type { Request } from "../../../core/records/request.ts";
 import { formatList } from "../../../core/text/format-list.ts";
 import type { ChangeStep, StepOutcome } from "../../handling.ts";
 import { type Held, heldBy, heldByThrottling } from "../hold.ts";
-import { formatRefused, formatStopped, landedStep } from "../record-result.ts";
+import { formatRefused, formatStopped, formatWithHint, landedStep } from "../record-result.ts";
 import { isRetriedUnderLease } from "../retry-throttled.ts";
 import { leaseRanOut, type StepFacts, tooSlow } from "../step.ts";
 import { isOutage } from "../transient.ts";
@@ -34,7 +34,7 @@ export function resultStep(request: Request, { task, result }: Answered): StepFa
       return { state: "unknown", says: result.says };
     case "refused":
       if (isOutage(result.refusal)) return unsent(result.refusal.message);
-      return { state: "refused", says: `${result.refusal.message} ${result.refusal.hint}` };
+      return { state: "refused", says: formatWithHint(result.refusal) };
     case "forbidden":
       return unsent(result.refusal.message);
     case "stale":

@@ -9,6 +9,7 @@ import type { Deps } from "../../deps.ts";
 import { versionMismatch } from "../../known-version.ts";
 import { haltFor } from "../../request/on-hold.ts";
 import type { JobOutcome } from "../context.ts";
+import { transition } from "../transition.ts";
 
 const haltRetryMs = 3_000;
 /** Meanwhile a replica of the version that planned the request can take it. */
@@ -26,8 +27,10 @@ export async function findDueRequest(
   const { clock } = deps;
   if (clock.now() < execution.leaseUntil) return { kind: "later", at: execution.leaseUntil };
   if (versionMismatch(deps, request) !== null) return { kind: "later", at: clock.now() + versionRetryMs };
-  if (await waitsForHalt(deps, request)) return { kind: "later", at: clock.now() + haltRetryMs };
-  return { kind: "due", request };
+  if (!(await waitsForHalt(deps, request))) return { kind: "due", request };
+
+  if (isHeld(request)) await transition(deps, id, { kind: "held-by-halt" });
+  return { kind: "later", at: clock.now() + haltRetryMs };
 }
 
 /** Recovery bumps resource versions in the cluster, so it waits during a halt too. */
