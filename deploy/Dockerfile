@@ -50,7 +50,7 @@ RUN cp -L "$(command -v node)" node
 RUN cp -L /usr/lib/*-linux-gnu/libatomic.so.1 libatomic.so.1
 COPY deploy/image-cache.ts deploy/image-sbom.ts deploy/
 COPY --from=build /src/dist dist
-RUN ./node deploy/image-cache.ts dist 65532
+RUN ./node deploy/image-cache.ts dist
 COPY --from=helm /src/helm-version helm-version
 COPY --from=kustomize /src/kustomize-version kustomize-version
 RUN ./node deploy/image-sbom.ts "$(cat helm-version)" "$(cat kustomize-version)" > sbom.cdx.json

@@ -93,7 +93,7 @@ test("a configuration whose validator can't be read is not accepted", (t) => {
 
 test("the image's compile cache is accepted in another folder, and with another heap", (t) => {
   const copy = copyOfProgram(t);
-  execFileSync(process.execPath, ["deploy/image-cache.ts", join(copy, "dist"), String(process.getuid?.())]);
+  execFileSync(process.execPath, ["deploy/image-cache.ts", join(copy, "dist")]);
   renameSync(join(copy, "dist"), join(copy, "app"));
   const env = { NODE_COMPILE_CACHE_PORTABLE: "1", NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
   const start = ["--max-old-space-size=300", join(copy, "app/src/cli.js"), "start", "--config", "none.yaml"];

@@ -15,18 +15,18 @@ const read = (file: string): string => readFileSync(join(root, file), "utf8");
 test("npm installs the program and Node, in at most 230 MiB", (t) => {
   const modules = join(folder, "node_modules");
   assert.deepEqual(
-    readdirSync(modules).filter((name) => !/^(\.|node-(bin-)?(darwin|linux|win)-)/.test(name)),
+    readdirSync(modules).filter((name) => !name.startsWith(".")),
     ["countersign"],
   );
   // The program writes its compile cache when it runs, so that grows with the tests that ran before this one.
   const used = execFileSync("du", ["-sk", "--exclude=compile-cache", modules]);
   const mebibytes = Math.ceil(Number.parseInt(String(used), 10) / 1024);
   t.diagnostic(`installed: ${mebibytes} MiB`);
-  assert.ok(mebibytes <= 230, `${mebibytes} MiB`);
+  assert.ok(mebibytes <= 110, `${mebibytes} MiB`);
 });
 
 test("npm prints no warning", () => {
-  assert.match(readFileSync(installLog, "utf8").trim(), /^added 2 packages in \w+$/);
+  assert.match(readFileSync(installLog, "utf8").trim(), /^added 1 package in \w+$/);
 });
 
 test("the SBOM and the licence notices name the same libraries: those in the bundle", () => {

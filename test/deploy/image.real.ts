@@ -31,7 +31,7 @@ test("the steps of the Dockerfile make a program that runs with nothing else, an
     run("rbac", "--config", config, "--cluster=production", "--kubectl", "--reaper", "registry.example/bot:1"),
     /image: "?registry\.example\/bot:1/,
   );
-  assert.ok(globSync("app/dist/compile-cache/*-65532/*", { cwd: image }).length > 10, "the bot is compiled");
+  assert.ok(globSync("app/dist/compile-cache/*/*", { cwd: image }).length > 10, "the bot is compiled");
   assert.ok(!existsSync(join(image, "app/node_modules")), "the program has its libraries in it");
   for (const file of [
     "manifest.json",
