@@ -12,7 +12,7 @@ const repository = join(import.meta.dirname, "../..");
 const { folder, root, installLog } = await installedPackage();
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
-test("npm installs the program and Node, in at most 230 MiB", (t) => {
+test("npm installs only the program, in at most 110 MiB", (t) => {
   const modules = join(folder, "node_modules");
   assert.deepEqual(
     readdirSync(modules).filter((name) => !name.startsWith(".")),

@@ -36,14 +36,18 @@ export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource 
           fix: "set maxmemory-policy noeviction there",
         });
       };
+      const ended = new AbortController();
       const end = async (): Promise<void> => {
+        ended.abort();
         for (const client of clients) client.disconnect();
       };
       try {
         const onError = (error: Error): void => deps.log.debug("Redis had trouble", { says: error.message });
         const listeners = { onError, evicts };
-        const producer = await connect(trackWithCopies(clients, redisClient(address, producerOptions), listeners));
-        const consumer = await connect(trackWithCopies(clients, redisClient(address, consumerOptions), listeners));
+        const open = (options: ClientOverrides): Promise<RedisClient> =>
+          connect(trackWithCopies(clients, redisClient(address, options, ended.signal), listeners));
+        const producer = await open(producerOptions);
+        const consumer = await open(consumerOptions);
         const classes = withBackend(createRedisBackend);
         // BullMQ's scripts touch several keys at once, so in a cluster they must share a hash slot.
         const keyPrefix = address.kind === "cluster" ? `{${prefix}}` : prefix;
@@ -66,13 +70,13 @@ export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource 
 
 export type RedisClient = Redis | Cluster;
 
-/** The client is not connected yet. */
-export function redisClient(
-  address: RedisAddress,
-  overrides: Pick<RedisOptions, "maxRetriesPerRequest" | "enableOfflineQueue" | "commandTimeout">,
-): RedisClient {
+type ClientOverrides = Pick<RedisOptions, "maxRetriesPerRequest" | "enableOfflineQueue" | "commandTimeout">;
+
+/** The client is not connected yet. BullMQ may connect it again after the queue has closed, so `ended` stops its retries. */
+export function redisClient(address: RedisAddress, overrides: ClientOverrides, ended?: AbortSignal): RedisClient {
   const { kind, nodes, master, db, login, sentinelLogin, tls } = address;
-  const retry = (times: number): number => backoffMs(times, { firstMs: 100, maxMs: 2_000 });
+  const retry = (times: number): number | null =>
+    ended?.aborted ? null : backoffMs(times, { firstMs: 100, maxMs: 2_000 });
   const common = {
     ...overrides,
     ...loginOptions(login),
