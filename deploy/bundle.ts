@@ -17,6 +17,7 @@ import {
   lateLoader,
   memoryLimiterOnly,
   sharedLateFiles,
+  withoutUndiciExtras,
 } from "./late-libraries.ts";
 import { withoutSlackDebug } from "./slack-debug.ts";
 
@@ -79,6 +80,7 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
       lateLibraries(repository, late),
       httpByRequire,
       memoryLimiterOnly,
+      withoutUndiciExtras,
       withoutKubernetesModels,
       withoutSlackDebug,
     ],

@@ -1,6 +1,7 @@
 // Keeps large libraries that most bots never call in files of their own, which are read at their first use.
 // The definitions of verbs, features and systems can't be loaded late, since help, the policy's checks and recovery
 // need them at the start.
+import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import type { Plugin } from "esbuild-wasm";
 
@@ -112,6 +113,21 @@ export const memoryLimiterOnly: Plugin = {
       contents: ["RateLimiterMemory", "RateLimiterRes"]
         .map((name) => `export { default as ${name} } from "./lib/${name}.js";`)
         .join("\n"),
+    }));
+  },
+};
+
+const unusedPartsOfUndici =
+  /require\('\.\/lib\/(?:mock|cache|interceptor\/(?:cache|dns|decompress|deduplicate)|web\/(?:cache|cookies|eventsource))\b[^']*'\)/g;
+
+/** The library's index also loads mocks, an HTTP cache and more that neither the bot nor Slack's and Kubernetes' clients call. */
+export const withoutUndiciExtras: Plugin = {
+  name: "without-undici-extras",
+  setup(building) {
+    building.onLoad({ filter: /\/undici\/index\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8")
+        .replace(/^module\.exports\.caches = .*$/m, "")
+        .replaceAll(unusedPartsOfUndici, "({})"),
     }));
   },
 };

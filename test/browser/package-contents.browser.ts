@@ -12,7 +12,7 @@ const repository = join(import.meta.dirname, "../..");
 const { folder, root, installLog } = await installedPackage();
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
-test("npm installs only the program, in at most 110 MiB", (t) => {
+test("npm installs only the program, in at most 50 MiB", (t) => {
   const modules = join(folder, "node_modules");
   assert.deepEqual(
     readdirSync(modules).filter((name) => !name.startsWith(".")),
@@ -22,7 +22,7 @@ test("npm installs only the program, in at most 110 MiB", (t) => {
   const used = execFileSync("du", ["-sk", "--exclude=compile-cache", modules]);
   const mebibytes = Math.ceil(Number.parseInt(String(used), 10) / 1024);
   t.diagnostic(`installed: ${mebibytes} MiB`);
-  assert.ok(mebibytes <= 110, `${mebibytes} MiB`);
+  assert.ok(mebibytes <= 50, `${mebibytes} MiB`);
 });
 
 test("npm prints no warning", () => {

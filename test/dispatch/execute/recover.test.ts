@@ -58,6 +58,7 @@ test("recovery waits during a halt", async () => {
   const at = interrupted({ known: "intended" });
   halt(at);
   await assertWaits(at, 3_000);
+  assert.equal(at.transactions, 0, "only a held request has a card to update");
 });
 
 test("recovery waits while the requester can't be looked up", () =>
