@@ -31,7 +31,6 @@ describe("slack faults", () => {
   const answering = (app: App) => {
     app.command("/ops", async ({ ack }) => ack("here"));
   };
-  const opened = (local: LocalSlack) => local.calls().filter((each) => each.method === "apps.connections.open").length;
   const post = (text: string) => client.chat.postMessage({ channel: "C0GENERAL", text });
   const posted = (text: string) => slack.messages("#general").filter((message) => message.text === text).length;
 
