@@ -76,7 +76,10 @@ function lacksOnlyInput(request: Request, { isLost, ending }: ReadPlan): boolean
   return !isLost && ending === endingWithoutTags(request);
 }
 
-/** The result is shared, and so it is frozen. A cached request or plan is used only if the row has its very text. */
+/**
+ * The result is shared, and so it is frozen. A cached request or plan is used only if the row has its very text.
+ * Comparing revisions would not do: after a rollback or a restore, one revision can have another text.
+ */
 export function toRequest(row: Row, key: Uint8Array): Request {
   const { id, body, secret } = row;
   const cached = cache.get(id) ?? largeRequests.get(id)?.deref();

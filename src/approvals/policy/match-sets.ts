@@ -1,4 +1,5 @@
 // Evaluates a rule's conditions on the keys and values that a command sets, and on how long they last.
+// `args` and `if` can't do this: a pattern over `A=1 B=2` fits further keys, and as text `4096Mi` is not `4Gi`.
 
 import { parseQuantity } from "../../core/kube/parse-quantity.ts";
 import type { Assignment, Bounds, ValueCondition } from "../../core/policy/edited.ts";

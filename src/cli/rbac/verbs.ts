@@ -35,7 +35,10 @@ export interface VerbChoice {
   readonly allVerbs: boolean;
 }
 
-/** A verb is in the list unless it is certain that it can't run. */
+/**
+ * A verb is in the list unless it is certain that it can't run.
+ * Kinds that the cluster does not serve stay in, or the output would change whenever an operator is installed.
+ */
 export function clusterVerbRights(config: Config, cluster: ClusterConfig, choice: VerbChoice): readonly VerbRights[] {
   return [...verbs.values()].flatMap((verb) => {
     if (verb.name === execVerb && cluster.podCommands === undefined) return [];

@@ -70,6 +70,7 @@ export const resize = defineChange({
         ...scaled.risks,
         ...(isEngine && to < Math.max(from, liveReplicas) ? [endedQueriesRisk(load, to, fullName(ref))] : []),
       ],
+      // These are outside the digest: queries come and go while a request waits, and must not void its approvals.
       highlights: [...costLines(cost, commandContext), ...loadLine(load)],
       alsoDecidedAs: { verb: scale.name, args: { target: exactName(ref), replicas: String(to) } },
     };

@@ -101,6 +101,7 @@ function planRerunInPlace(
   if (objectChanges(approved).some(({ before }) => textAt(before ?? {}, "status", "submissionID") !== from))
     return refuse("plan-drifted", `${name} has started another run since you asked.`, statusHint(ref));
   // The operator has no rerun call, but restarts the application when its spec changes. The request id makes that happen once.
+  // Deleting and creating the application instead would lose it if the bot died in between.
   const mark = { driver: { annotations: { "countersign.dev/rerun": requestId ?? "manual" } } };
   const spec = { ...mergedValues(patch, mark), ...(isSuspended(object) ? { suspend: false } : {}) };
   const schedule = scheduleName(object);

@@ -16,7 +16,7 @@ import { storeStep } from "./store-step.ts";
 
 /**
  * Call it in the transaction that stores the request, so that no crash and no second command gets between the two.
- * A use is not given back, whatever becomes of its request.
+ * A use is not given back, whatever becomes of its request, because an outcome can be unknown.
  */
 export async function takeUses(deps: Deps, tx: Tx, request: Request): Promise<Refusal | null> {
   const use = request.grantUse;

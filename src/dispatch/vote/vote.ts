@@ -164,6 +164,7 @@ async function checkAwayFromCard(deps: Deps, { voter, request, token, card }: Op
   return hidden === undefined ? null : privateRefusal(belongsTo(...hidden));
 }
 
+/** This also holds while the card is deleted, or deleting it would hide a request from those who would deny it. */
 async function checkOthersTold(deps: Deps, request: Request): Promise<Refusal | null> {
   if (hasCard(request)) return null;
   const hold = await findCardHold(deps, request);

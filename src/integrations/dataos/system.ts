@@ -36,6 +36,7 @@ export const system = hostPlugin<ResourceSettings>({
   plugin: { ...plugin, health },
   systemName: "dataos",
   settings,
+  // Every verb has this prefix, because `-n` and `-w` mean something else in the other commands.
   verbName: (key) => `dataos ${key}`,
   effectName: (key) => key,
   builtIn: {

@@ -64,7 +64,10 @@ const quoted = /(?:'[^']*'?)+|(?:"[^"]*"?)+|`[^`]*`?|\$\$[\s\S]*?(?:\$\$|$)|--[^
 const plainName = /^"[A-Za-z_][\w$]{0,127}"$/;
 const number = /(?<![\p{L}\p{N}_$])\d[\w.]*/gu;
 
-/** Removes values and comments from a query's SQL, so that people may see it. */
+/**
+ * Removes values and comments from a query's SQL, so that people may see it.
+ * They are found by their place in the SQL, since an address or a customer's name has no shape that a filter knows.
+ */
 export function stripValues(sql: string): string {
   const bare = sql.slice(0, maxReadLength).replace(quoted, (piece) => {
     if (piece.startsWith("--") || piece.startsWith("/*")) return " ";

@@ -20,6 +20,7 @@ export const viaFlag = parsedFlag(
   readVia,
 );
 
+/** `rollback` does not take it: a revision that somebody has left is bad, even if its pods are ready. */
 export const undoIfWorseFlag = onOff("approve its undo too; the bot runs that by itself if things get worse");
 
 function readLength(text: string): number | Refusal {

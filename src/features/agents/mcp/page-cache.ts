@@ -1,4 +1,5 @@
 // Caches the later pages of MCP answers for ten minutes, so that a growing log does not shift them.
+// They stay in the memory of one replica, because logs don't belong in the database.
 import type { CallToolResult } from "@modelcontextprotocol/server";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";

@@ -18,7 +18,10 @@ export interface StatementKeys extends Pick<Statements, "sign"> {
   jwks(purpose: Purpose): JsonObject;
 }
 
-/** The same secret gives the same keys. */
+/**
+ * The same secret gives the same keys.
+ * A key file of their own would differ between replicas until somebody copied it.
+ */
 export function statementKeys(secret: Uint8Array): StatementKeys {
   const keys = { approval: deriveKey(secret, "approval"), refusal: deriveKey(secret, "refusal") };
   return {

@@ -20,6 +20,7 @@ const typeSchema = closedSchema(["name", "specSchema", "natsApi"], {
   specSchema: closedSchema(["jsonSchema"], { jsonSchema: { type: ["string", "object"] } }),
   natsApi: closedSchema(["command", "query"], {
     command: closedSchema(["stream", "subject"], { stream: { type: "string", pattern: "^[\\w-]{1,100}$" }, subject }),
+    // `replySubject` is ignored. Replies go to the sender's inbox, so that replicas never read each other's answers.
     query: closedSchema(["subject"], { subject, replySubject: { type: "string" } }),
   }),
 });

@@ -1,5 +1,6 @@
 // Reads the catalog's rows that a transaction has written, and those that it has replaced or deleted.
 // The server marks each row with its writer's id, so other sessions' work stays out, and no other row is sent.
+// Event triggers would tell of the changes too, but only a superuser can create them.
 
 import { mebibyte } from "../../../core/files/read-limited.ts";
 import type { Session } from "../port.ts";

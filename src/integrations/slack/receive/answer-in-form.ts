@@ -53,5 +53,6 @@ async function showProgress(slack: SlackContext, formPress: FormPress): Promise<
 /** Returns the id of the form that shows the view, or null. */
 async function placeView(slack: SlackContext, { press, place }: FormPress, view: ModalView): Promise<string | null> {
   if (place.kind === "new-form") return openView(slack, view, press.trigger);
+  // The view replaces the open form, because Slack stacks only three with `views.push`.
   return (await replaceView(slack, place.viewId, view)) ? place.viewId : null;
 }

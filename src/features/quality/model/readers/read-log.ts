@@ -1,4 +1,5 @@
 // Parses a validation Job's log into a result. Anything but a complete result of this run counts as a problem.
+// Every Job has a log, which needs no token, bucket or sidecar. A termination message holds only 4 KB.
 
 import { mapInSlices } from "../../../../core/async/event-loop.ts";
 import { at, type JsonObject } from "../../../../core/json/json.ts";
