@@ -5,6 +5,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import { parseAllDocuments } from "yaml";
+import { cliCommands } from "../../src/cli/commands.ts";
 import { namedRisks, riskKinds } from "../../src/core/policy/risk.ts";
 import { programOf } from "../released/program.ts";
 import { previousRelease } from "../released/releases.ts";
@@ -64,6 +65,14 @@ test("one flag sets up apply, delete and grant", async (t) => {
     ] as const)
       assert.match((await env.init([...inCluster, ...flags.split(" ")])).err, message);
     assert.deepEqual(readdirSync(env.directory), []);
+  });
+
+  await t.test("the help names each job that --jobs takes", async () => {
+    const { err } = await env.init([...inCluster, "--jobs", "nonsense"]);
+    const help = cliCommands.find(({ name }) => name === "init")?.help ?? "";
+    const jobsIn = (list = "") => list.split(/, | or /);
+    const accepted = jobsIn(/“nonsense”\. [^:]*: ([^.]+)\./.exec(err)?.[1] ?? assert.fail(err));
+    assert.deepEqual(jobsIn(/JOB is (.+? or \w+)/.exec(help)?.[1]), accepted);
   });
 
   const out = await init(env, "--namespace ops --cluster-users ana=alice", inCluster);
