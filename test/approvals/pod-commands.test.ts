@@ -241,7 +241,7 @@ test("doctor says when only the key or only the rule is there, and when commands
 });
 
 test("the example of the docs decides as its table says", () => {
-  const page = readSection("docs/policy/edits.md#rules-for-commands-in-pods");
+  const page = readSection("docs/use/exec.md#rules-for-commands-in-pods");
   const { policy, clusters, warnings } = load(/^```yaml\n(.*?)^```/ms.exec(page)?.[1] ?? "");
   assert.equal(warnings, undefined);
   const rows = [...page.matchAll(/^\|(.*)\| (\w+):(\w+)\/(\w+) \|(.*)\|(.*)\|(.*)\|$/gm)];

@@ -1,6 +1,5 @@
 // Tests which rules permit SQL, how they bound it, and which denials, freezes and halts hold for it.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { loadContext } from "../../src/app/load-context.ts";
 import { findBlockingFreeze } from "../../src/approvals/freezes/manual-freezes.ts";
@@ -20,6 +19,7 @@ import { type SqlInput, type SqlKind, sqlDetails, sqlTraits } from "../../src/co
 import { planScope, withPlannedCommand } from "../../src/dispatch/plan/question.ts";
 import { simulateQuestion } from "../../src/dispatch/plan/simulate.ts";
 import { isRepeatable, isSameChange } from "../../src/dispatch/request/same-change.ts";
+import { readSection } from "../docs/headings.ts";
 import { makePerson, makeRequirement, votes } from "./make.ts";
 import { outcome, twoApprovals } from "./yaml-policy.ts";
 
@@ -366,7 +366,7 @@ test("can-i and policy cases say which SQL they mean", () => {
 });
 
 test("the example of the docs decides as its table says, simulated and planned", () => {
-  const page = readFileSync("docs/policy/sql.md", "utf8");
+  const page = readSection("docs/use/sql.md#rules-for-sql");
   const config = loadConfig(base + /^```yaml\n(.*?)^```/ms.exec(page)?.[1], "c.yaml", context);
   if (isConfigErrors(config)) assert.fail(renderConfigErrors(config));
   assert.equal(config.warnings, undefined);

@@ -7,7 +7,7 @@ import type { Policy, Rule } from "../../core/policy/policy.ts";
 import { type Finding, ok, warn } from "./finding.ts";
 
 const { risk } = execTraits.runsText;
-const page = "docs/policy/edits.md#rules-for-commands-in-pods";
+const page = "docs/use/exec.md#rules-for-commands-in-pods";
 
 const permitsFree = ({ match }: Rule): boolean => [...match.risks, ...(match.newRisks ?? [])].includes(risk);
 const mayPermit = ({ effect, onlyRestricts }: Rule): boolean => effect.kind !== "deny" && onlyRestricts !== true;

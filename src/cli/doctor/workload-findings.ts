@@ -69,7 +69,7 @@ function unconfiguredFindings({ unconfigured }: WorkloadsReport, detail: Detail)
     return warn(
       `repository ${url}`,
       `It is not configured, so the bot makes no commit there. It is followed by:${formatNames(apps, detail)}`,
-      "Add it to its host's `repositories`. If it is listed, add this address to its `urls`, or check the server's `clusters`: docs/integrations/repositories.md",
+      "Add it to its host's `repositories`. If it is listed, add this address to its `urls`, or check the server's `clusters`: docs/use/delivery/git.md#connect-a-repository",
     );
   });
 }
@@ -79,7 +79,7 @@ function summary({ results, skipped, notAsked }: WorkloadsReport, detail: Detail
     return (detail === "full" ? fail : warn)(
       topic,
       "No workload was found that an app deploys from a configured repository.",
-      "Check the place that you named, if any, and the repositories: docs/integrations/repositories.md",
+      "Check the place that you named, if any, and the repositories: docs/use/delivery/git.md#connect-a-repository",
     );
   const count = (kind: CheckResult["outcome"]["kind"]) => results.filter(({ outcome }) => outcome.kind === kind).length;
   const unchecked = count("unchecked") + skipped;

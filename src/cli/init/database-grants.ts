@@ -50,7 +50,7 @@ async function askAllowAsOwner(questions: Questions, { allowAsOwner: before = fa
 
 export function noteDdlRule(draft: Draft, { owner }: Grants): void {
   if (owner !== undefined)
-    draft.manualSteps.push("DDL needs a rule with “sql: ddl”, which init does not add: docs/policy/sql.md");
+    draft.manualSteps.push("DDL needs a rule with “sql: ddl”, which init does not add: docs/use/sql.md#rules-for-sql");
 }
 
 /** Returns a function that prints the SQL, also for what the entry had before. */

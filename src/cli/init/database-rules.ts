@@ -16,7 +16,7 @@ export function addDatabaseRules(draft: Draft, database: NewDatabase): void {
   const approvals = detectStartingPolicy(draft);
   const rules = listRules(database, approvals === undefined ? 1 : approvals);
   if (rules.length === 0) {
-    draft.manualSteps.push("Nobody can run SQL until a rule permits it: docs/policy/sql.md");
+    draft.manualSteps.push("Nobody can run SQL until a rule permits it: docs/use/sql.md#rules-for-sql");
     return;
   }
   if (approvals === undefined) {
@@ -27,7 +27,7 @@ export function addDatabaseRules(draft: Draft, database: NewDatabase): void {
   for (const rule of rules) draft.config.addNamed(["policy", "rules"], rule);
   if (at(draft.config.json, "identity") !== undefined) requireSignedInApprovers(draft);
   const added = rules.map(({ name }) => name).join(", ");
-  draft.manualSteps.push(`Review the new rules (${added}): docs/policy/sql.md`);
+  draft.manualSteps.push(`Review the new rules (${added}): docs/use/sql.md#rules-for-sql`);
 }
 
 /**

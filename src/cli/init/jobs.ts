@@ -227,7 +227,7 @@ const stepsByHand: Readonly<Record<Job, string>> = {
   delete: kindsStep,
   grant: "Set access.roles, and without sign-in access.clusterUsers: docs/use/temporary-access.md",
   operate: operateRoleStep,
-  exec: "Set clusters[].podCommands: docs/policy/edits.md#rules-for-commands-in-pods",
+  exec: "Set clusters[].podCommands: docs/use/exec.md#rules-for-commands-in-pods",
 };
 
 /** Under unknown rules, a new role or right could be usable without an approval. So nothing is written. */

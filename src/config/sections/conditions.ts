@@ -68,7 +68,7 @@ const planKeys = {
   ),
   databases: s.names("Names of databases."),
   sql: s.oneOrMany<SqlKind>()(
-    "Kinds of SQL: `read`, `write` or `ddl`. Only a rule that lists them permits free SQL: see docs/policy/sql.md.",
+    "Kinds of SQL: `read`, `write` or `ddl`. Only a rule that lists them permits free SQL: see docs/use/sql.md#rules-for-sql.",
   ),
   repositories: s.names("The change is a commit to one of these Git repositories, such as `acme/deploy`."),
   namespaces: s.names("Namespaces of the objects.", { default: [] }),

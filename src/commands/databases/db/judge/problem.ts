@@ -44,7 +44,7 @@ export interface Culprit {
   readonly count?: number;
 }
 
-/** docs/use/databases.md states them. */
+/** docs/integrations/postgresql.md#look-into-a-database states them. */
 export const thresholds = {
   lockWaitMs: 5_000,
   /** Applications with a lock timeout never wait long. So any wait for a transaction of this age counts. */
