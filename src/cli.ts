@@ -5,7 +5,8 @@ import { fileURLToPath } from "node:url";
 import { clearHeapFlags, findHeapUser, restartWithHeapFlags } from "./cli/heap.ts";
 import { checkNodeVersion } from "./cli/node-version.ts";
 
-const heapUser = import.meta.url.endsWith(".js") ? findHeapUser(process.argv.slice(2)) : null;
+const isBuilt = import.meta.url.endsWith(".js");
+const heapUser = isBuilt ? findHeapUser(process.argv.slice(2)) : null;
 
 async function run(): Promise<number> {
   const tooOld = checkNodeVersion(process.versions.node);
@@ -18,7 +19,7 @@ async function run(): Promise<number> {
     restartWithHeapFlags(process.env, heapUser);
     await clearHeapFlags();
   }
-  if (heapUser === "bot") {
+  if (heapUser === "bot" || (isBuilt && process.argv[2] === "ops")) {
     // This is safe, since whoever can write there can change the program too. If it is read-only, there is no cache.
     nodeModule.enableCompileCache(fileURLToPath(new URL("../compile-cache", import.meta.url)));
   }

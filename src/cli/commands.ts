@@ -12,6 +12,8 @@ export interface CliCommand {
   readonly isGate?: true;
   /** The command needs the bot's secrets, so it reads countersign.env next to the configuration. */
   readonly readsEnvFile?: true;
+  /** It prints its own errors and keeps no log, so it starts without the code for those. */
+  readonly reportsErrors?: true;
   readonly load: () => Promise<CliRun>;
 }
 
@@ -186,6 +188,7 @@ export const cliCommands: readonly CliCommand[] = [
   },
   {
     name: "ops",
+    reportsErrors: true,
     usage:
       "countersign ops [--json] [--no-wait] [--bot URL] COMMAND… [because REASON | --reason TEXT] [-- ARGUMENT…]\ncountersign ops wait|request|cancel ID\ncountersign ops help [VERB]",
     summary: "send a command or a line of kubectl to the bot, and wait for its approvals",

@@ -12,7 +12,8 @@ import {
 } from "./agent/bot-client.ts";
 import { postMcpMessage } from "./agent/exchange.ts";
 import { errorFromResponse } from "./agent/http-errors.ts";
-import { clientSettings, loginFile, loginsFolder, toStoredTokens, withLoginLock, writeLogin } from "./agent/logins.ts";
+import { withLoginLock } from "./agent/login-lock.ts";
+import { clientSettings, loginFile, loginsFolder, toStoredTokens, writeLogin } from "./agent/logins.ts";
 import { withPlainErrors } from "./agent/plain-errors.ts";
 import { openRedirectListener } from "./agent/redirect-listener.ts";
 import { UsageError } from "./args.ts";

@@ -3,15 +3,8 @@ import { parseArgs } from "node:util";
 import { openNativeClient } from "../integrations/oidc/native-client.ts";
 import { ProviderFailure } from "../integrations/oidc/native-errors.ts";
 import { ActionableError, parseOrigin } from "./agent/bot-client.ts";
-import {
-  clientSettings,
-  findOnlyOrigin,
-  type Login,
-  loginsFolder,
-  readLogin,
-  removeLogin,
-  withLoginLock,
-} from "./agent/logins.ts";
+import { withLoginLock } from "./agent/login-lock.ts";
+import { clientSettings, findOnlyOrigin, type Login, loginsFolder, readLogin, removeLogin } from "./agent/logins.ts";
 import { withPlainErrors } from "./agent/plain-errors.ts";
 import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";

@@ -25,6 +25,8 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
     process.stdout.write(`${command.usage}\n\n${command.help}\n`);
     return 0;
   }
+  if (command.reportsErrors === true) return (await loadChunks(command.load))(rest, env);
+
   const { runCommand } = await loadChunks(() => import("./run-command.ts"));
   return runCommand(command, rest, env);
 }

@@ -5,7 +5,7 @@ import { files, isIn, sources } from "./graph.ts";
 
 /** These follow the variables of kubectl and of the clouds' libraries, which read the process's environment too. */
 const followOthers = [
-  "src/integrations/https/proxy.ts",
+  "src/integrations/https/proxy-variables.ts",
   "src/integrations/cloud",
   ...["credentials", "kubeconfig.ts", "dispatchers.ts"].map((name) => `src/integrations/kubernetes/${name}`),
 ];

@@ -3,7 +3,7 @@ import { Agent as PlainAgent } from "node:http";
 import { Agent as TlsAgent } from "node:https";
 import { connect } from "node:tls";
 import { readLimited } from "../../core/files/read-limited.ts";
-import { proxyFor } from "../../integrations/https/proxy.ts";
+import { proxyFor } from "../../integrations/https/proxy-variables.ts";
 import { openTunnel, urlHost, urlPort } from "../../integrations/https/tunnel.ts";
 
 /** Null where the endpoint is called directly. Throws if the proxy variable is unusable. */

@@ -1,12 +1,15 @@
 // Calls the bot over HTTP from a person's own machine, and reads its sign-in settings.
 
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
+import { text as readText } from "node:stream/consumers";
 import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import { mcpPath, resourceMetadataPath, resourceUrl } from "../../core/config/agent-oauth.ts";
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../core/json/read-json.ts";
-import { findProxyError, proxiedFetch } from "../../integrations/https/proxy.ts";
+import { ProxyError } from "../../integrations/https/tunnel.ts";
 import { addressProblem } from "../../integrations/oidc/address.ts";
 import { UsageError } from "../args.ts";
+import { type HttpRequest, sendRequest } from "./request.ts";
 
 /** An error that the person can fix: the message names the cause and the command to type. */
 export class ActionableError extends Error {
@@ -32,22 +35,23 @@ export function parseOrigin(input: string): string {
 
 export interface BotResponse {
   readonly status: number;
-  readonly headers: Headers;
+  readonly headers: IncomingHttpHeaders;
   readonly text: string;
 }
 
 /** Follows no redirect, so a token goes only to its own address. Throws `ActionableError` when no answer comes. */
 export async function callBot(
   url: string,
-  request: RequestInit & { readonly signal: AbortSignal },
-  read: (answer: Response) => Promise<string> = (answer) => answer.text(),
+  request: HttpRequest,
+  read: (answer: IncomingMessage) => Promise<string> = readText,
 ): Promise<BotResponse> {
   try {
-    const answer = await proxiedFetch(url, { ...request, redirect: "manual" });
-    return { status: answer.status, headers: answer.headers, text: await read(answer) };
+    const answer = await sendRequest(new URL(url), request);
+    return { status: answer.statusCode ?? 0, headers: answer.headers, text: await read(answer) };
   } catch (error) {
-    const cause = error instanceof Error ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
-    const why = request.signal.aborted ? "timeout" : (findProxyError(error)?.message ?? cause?.code ?? "no connection");
+    const cause = error as NodeJS.ErrnoException;
+    const failure = error instanceof ProxyError ? error.message : (cause.code ?? "no connection");
+    const why = request.signal.aborted ? "timeout" : failure;
     const check = `curl ${new URL(resourceMetadataPath, url).href}`;
     throw new ActionableError(
       `The bot at ${new URL(url).origin} did not answer (${why}). To check the way to it, type: ${check}`,

@@ -1,18 +1,7 @@
 // Supplies the token of `countersign mcp` and `ops`, from the environment or a sign-in, and the one bot it may be sent to.
-import { openNativeClient } from "../../integrations/oidc/native-client.ts";
-import { ProviderFailure } from "../../integrations/oidc/native-errors.ts";
 import { UsageError } from "../args.ts";
-import { ActionableError, parseOrigin } from "./bot-client.ts";
-import {
-  clientSettings,
-  findOnlyOrigin,
-  type Login,
-  loginsFolder,
-  readLogin,
-  toStoredTokens,
-  withLoginLock,
-  writeLogin,
-} from "./logins.ts";
+import { parseOrigin } from "./bot-client.ts";
+import { findOnlyOrigin, type Login, loginsFolder, requireLogin, signInAgainHint } from "./logins.ts";
 
 export interface Credential {
   readonly origin: string;
@@ -66,9 +55,11 @@ function loginCredentials(folder: string, givenOrigin: string | null, usage: str
   let origin = givenOrigin;
   let renewing: Promise<Login> | null = null;
   const renew = (old: Login): Promise<Login> => {
-    renewing ??= withLoginLock(folder, old.origin, () => refreshLogin(folder, old)).finally(() => {
-      renewing = null;
-    });
+    renewing ??= import("./refresh.ts")
+      .then(({ refreshLogin }) => refreshLogin(folder, old))
+      .finally(() => {
+        renewing = null;
+      });
     return renewing;
   };
   return {
@@ -86,40 +77,8 @@ function loginCredentials(folder: string, givenOrigin: string | null, usage: str
   };
 }
 
-const signInAgainHint = ({ command }: Login): string => `To sign in again, type: ${command}`;
 const toCredential = (login: Login): Credential => ({
   origin: login.origin,
   token: login.accessToken,
   renewalHint: signInAgainHint(login),
 });
-
-async function requireLogin(folder: string, origin: string | null): Promise<Login> {
-  const login = origin === null ? null : await readLogin(folder, origin);
-  if (login !== null) return login;
-  throw new ActionableError(
-    `You are not signed in to Countersign. In a terminal, type: countersign login ${origin ?? "https://YOUR-BOT"}`,
-  );
-}
-
-/** Call it under the lock. Another process may have refreshed the token while this one waited. */
-async function refreshLogin(folder: string, old: Login): Promise<Login> {
-  const login = await requireLogin(folder, old.origin);
-  if (login.accessToken !== old.accessToken || login.refreshToken === null) return login;
-  try {
-    const client = await openNativeClient(clientSettings(login));
-    const tokens = await client.refresh(login.refreshToken, login.refreshWith);
-    const next = {
-      ...login,
-      ...toStoredTokens(tokens, Date.now()),
-      refreshToken: tokens.refreshToken ?? login.refreshToken,
-    };
-    await writeLogin(folder, next);
-    return next;
-  } catch (error) {
-    if (!(error instanceof ProviderFailure)) throw error;
-    const next = error.isRefused ? signInAgainHint(login) : "Try again in a minute.";
-    throw new ActionableError(
-      `Your token for ${login.origin} has expired and could not be refreshed. ${error.message} ${next}`,
-    );
-  }
-}

@@ -1,5 +1,6 @@
 // Posts one JSON-RPC message to the bot's `/mcp` or `/pipelines` and reads the answer, using MCP's Streamable HTTP transport.
-import { EventSourceParserStream } from "eventsource-parser/stream";
+import { text as readText } from "node:stream/consumers";
+import { createParser } from "eventsource-parser";
 import { resourceUrl } from "../../core/config/agent-oauth.ts";
 import { at, isJsonObject, type JsonObject, textAt } from "../../core/json/json.ts";
 import { pipelinesPath } from "../../core/records/pipeline.ts";
@@ -64,18 +65,18 @@ export function postMcpMessage(
     headers: { ...requestHeaders(message, handshake), ...contentHeaders, authorization: `Bearer ${token}` },
     body: JSON.stringify(message),
     signal: AbortSignal.any([signal, ...timeouts]),
-  };
+  } as const;
   const handleText = (text: string): string => {
     const parsed = parseJsonBody(text);
     if (isJsonObject(parsed) && parsed.jsonrpc === "2.0") heard(parsed);
     return text;
   };
   return callBot(isPipeline ? `${origin}${pipelinesPath}` : resourceUrl(origin), request, async (answer) => {
-    if (answer.status === 401) return answer.text();
-    const isEvents = answer.headers.get("content-type")?.toLowerCase().startsWith("text/event-stream") === true;
-    if (!isEvents || answer.body === null) return handleText(await answer.text());
-    const events = answer.body.pipeThrough(new TextDecoderStream()).pipeThrough(new EventSourceParserStream());
-    for await (const { data } of events) handleText(data);
+    if (answer.statusCode === 401) return readText(answer);
+    const isEvents = answer.headers["content-type"]?.toLowerCase().startsWith("text/event-stream") === true;
+    if (!isEvents) return handleText(await readText(answer));
+    const events = createParser({ onEvent: ({ data }) => void handleText(data) });
+    for await (const chunk of answer.setEncoding("utf8")) events.feed(chunk);
     return "";
   });
 }

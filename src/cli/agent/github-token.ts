@@ -1,10 +1,12 @@
 // Asks GitHub Actions for the run's OpenID token, and renews it, since it lasts minutes and a vote may take an hour.
 // Source: docs.github.com/actions/reference/security/oidc, "Methods for requesting the OIDC token".
+import { text as readText } from "node:stream/consumers";
 import { numberAt, textAt } from "../../core/json/json.ts";
-import { findProxyError, proxiedFetch } from "../../integrations/https/proxy.ts";
+import { ProxyError } from "../../integrations/https/tunnel.ts";
 import { addressProblem } from "../../integrations/oidc/address.ts";
 import { ActionableError, parseJsonBody, TemporaryError } from "./bot-client.ts";
 import { type Credential, type Credentials, isHeaderSafe } from "./credentials.ts";
+import { sendRequest } from "./request.ts";
 
 const requestTimeoutMs = 10_000;
 
@@ -75,11 +77,12 @@ async function callGithub(url: URL, bearer: string, stop?: AbortSignal): Promise
   const signal = AbortSignal.any([AbortSignal.timeout(requestTimeoutMs), ...(stop ? [stop] : [])]);
   try {
     const headers = { authorization: `Bearer ${bearer}`, accept: "application/json" };
-    const answer = await proxiedFetch(url, { headers, redirect: "manual", signal });
-    return { status: answer.status, text: await answer.text() };
+    const answer = await sendRequest(url, { headers, signal });
+    return { status: answer.statusCode ?? 0, text: await readText(answer) };
   } catch (error) {
     // The error's own message may quote the header.
-    const why = signal.aborted ? "timeout" : (findProxyError(error)?.message ?? "no connection");
+    const failure = error instanceof ProxyError ? error.message : "no connection";
+    const why = signal.aborted ? "timeout" : failure;
     throw new TemporaryError(`GitHub did not answer when asked for this run's token (${why}).`);
   }
 }

@@ -36,7 +36,7 @@ function personError(
   const actionableError = (...sentences: readonly string[]) => new ActionableError(sentences.filter(Boolean).join(" "));
   const bot = `The bot at ${origin}`;
   if (status === 401) return actionableError(`${bot} refused your token.`, message, renewalHint);
-  if (status === 403 && headers.get("www-authenticate")?.includes("insufficient_scope") === true)
+  if (status === 403 && headers["www-authenticate"]?.includes("insufficient_scope") === true)
     return actionableError(
       message || "The access token lacks a scope.",
       "This call needs it.",

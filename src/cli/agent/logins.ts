@@ -1,29 +1,34 @@
 // Stores this user's sign-ins, in one file per bot that only the user can read.
-import { mkdir, readdir, readFile, rm } from "node:fs/promises";
+import { readdir, readFile, rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
-import { DatabaseSync } from "node:sqlite";
-import { setTimeout as wait } from "node:timers/promises";
-import { z } from "zod";
 import { writeFileAtomic } from "../../audit/write-atomic.ts";
+import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 import type { NativeClientSettings, Tokens } from "../../integrations/oidc/native-client.ts";
 import { ActionableError, parseJsonBody } from "./bot-client.ts";
 
-const loginSchema = z.object({
-  origin: z.string(),
-  issuer: z.string(),
-  clientId: z.string(),
-  resource: z.string().nullable(),
+export interface Login {
+  readonly origin: string;
+  readonly issuer: string;
+  readonly clientId: string;
+  readonly resource: string | null;
   /** Extra parameters to send with the refresh token. */
-  refreshWith: z.record(z.string(), z.string()),
+  readonly refreshWith: Readonly<Record<string, string>>;
   /** The command that created the sign-in, to type again when it expires. */
-  command: z.string(),
-  accessToken: z.string(),
-  refreshToken: z.string().nullable(),
-  refreshAt: z.number().nullable(),
-});
+  readonly command: string;
+  readonly accessToken: string;
+  readonly refreshToken: string | null;
+  readonly refreshAt: number | null;
+}
 
-export type Login = Readonly<z.infer<typeof loginSchema>>;
+/** A schema would take longer to load than all the rest of `countersign ops`. */
+function isLogin(value: Json | undefined): value is JsonObject & Login {
+  if (!isJsonObject(value) || !isJsonObject(value.refreshWith)) return false;
+  const { origin, issuer, clientId, resource, refreshWith, command, accessToken, refreshToken, refreshAt } = value;
+  const optional = [resource, refreshToken].filter((text) => text !== null);
+  const texts = [origin, issuer, clientId, command, accessToken, ...optional, ...Object.values(refreshWith)];
+  return texts.every((text) => typeof text === "string") && (refreshAt === null || typeof refreshAt === "number");
+}
 
 /** Allows a provider over plain http only if the bot uses http too, which means that it runs on this machine. */
 export function clientSettings(
@@ -47,7 +52,7 @@ export function loginsFolder({ XDG_CONFIG_HOME: configHome = "", APPDATA, HOME }
   return join(isAbsolute(configHome) ? configHome : defaultFolder, "countersign", "logins");
 }
 
-const loginFileName = (origin: string): string => `${encodeURIComponent(origin)}.json`;
+export const loginFileName = (origin: string): string => `${encodeURIComponent(origin)}.json`;
 export const loginFile = (folder: string, origin: string): string => join(folder, loginFileName(origin));
 
 /** Returns the one bot that this user is signed in at, or null for none. Throws `ActionableError` for several. */
@@ -65,9 +70,9 @@ export async function readLogin(folder: string, origin: string): Promise<Login |
   const file = loginFile(folder, origin);
   const text = await readFile(file, "utf8").catch(nullIfMissing);
   if (text === null) return null;
-  const { data } = loginSchema.safeParse(parseJsonBody(text));
+  const login = parseJsonBody(text);
   // A file that was copied or renamed holds another bot's token.
-  if (data?.origin === origin) return data;
+  if (isLogin(login) && login.origin === origin) return login;
   throw new ActionableError(`${file} holds no sign-in for ${origin}. Type: countersign login ${origin}`);
 }
 
@@ -86,38 +91,12 @@ function nullIfMissing(error: NodeJS.ErrnoException): null {
   throw new ActionableError(`${error.path} can't be read (${error.code}). Check its owner and mode.`);
 }
 
-/** The timeout for the lock. It is longer than the lock holder's calls can take. */
-const lockTimeoutMs = 50_000;
-
-/**
- * Runs `work` under a lock across all processes. Every change to a sign-in needs it: a refresh token that is used twice
- * ends the sign-in.
- * SQLite is used for its file lock, which the system frees when a process dies. With a plain lock file, we would have
- * to guess whether its owner has died.
- */
-export async function withLoginLock<T>(folder: string, origin: string, work: () => Promise<T>): Promise<T> {
-  await mkdir(folder, { recursive: true, mode: 0o700 });
-  const lock = new DatabaseSync(join(folder, `.${loginFileName(origin)}.lock`));
-  try {
-    for (const since = performance.now(); !tryLock(lock); await wait(10 + Math.random() * 30)) {
-      if (performance.now() - since > lockTimeoutMs)
-        throw new ActionableError(
-          `Another countersign process is stuck on the sign-in for ${origin}. End it and try again.`,
-        );
-    }
-    return await work();
-  } finally {
-    lock.close();
-  }
+export async function requireLogin(folder: string, origin: string | null): Promise<Login> {
+  const login = origin === null ? null : await readLogin(folder, origin);
+  if (login !== null) return login;
+  throw new ActionableError(
+    `You are not signed in to Countersign. In a terminal, type: countersign login ${origin ?? "https://YOUR-BOT"}`,
+  );
 }
 
-function tryLock(lock: DatabaseSync): boolean {
-  try {
-    lock.exec("begin immediate");
-    return true;
-  } catch (error) {
-    const sqliteBusy = 5;
-    if (error instanceof Error && "errcode" in error && error.errcode === sqliteBusy) return false;
-    throw error;
-  }
-}
+export const signInAgainHint = ({ command }: Login): string => `To sign in again, type: ${command}`;

@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { checkIpAddress } from "../../integrations/https/addresses.ts";
-import { namedProxies, proxyFor } from "../../integrations/https/proxy.ts";
+import { namedProxies, proxyFor } from "../../integrations/https/proxy-variables.ts";
 import { urlHost } from "../../integrations/https/tunnel.ts";
 import { type Finding, fail, ok } from "./finding.ts";
 

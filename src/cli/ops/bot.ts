@@ -89,7 +89,7 @@ const wasUnreached = (answer: RefusedAnswer | NoAnswer): boolean =>
   answer.kind === "no-answer" && answer.isUnreached === true;
 
 /** These come before anything is sent. After any other error, the call may have arrived. */
-const notConnected = /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$|CERT|^UNABLE_TO_VERIFY/;
+const notConnected = /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|CONNECT_TIMEOUT)$|CERT|^UNABLE_TO_VERIFY/;
 
 async function callOnce(
   credentials: Credentials,

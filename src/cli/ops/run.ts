@@ -10,7 +10,6 @@ import { loadOpsCredentials } from "../agent/run-tokens.ts";
 import { isUsageError, UsageError } from "../args.ts";
 import { isShellLine } from "../shell/index.ts";
 import { connect } from "./bot.ts";
-import { follow } from "./follow.ts";
 import { readOptions, wantsJson } from "./options.ts";
 import { exitCodeOf, type Outcome, planOutcome } from "./outcome.ts";
 import { findContext, type Prepared, prepareLine } from "./prepare.ts";
@@ -20,6 +19,11 @@ import { firstCall, refusedOutcome, type Session } from "./session.ts";
 import { runShellLine } from "./shell-line.ts";
 import type { Terminal } from "./terminal.ts";
 import { withToolExitCode } from "./tool-exit-code.ts";
+
+/** A read follows no request, and need not load what prints a plan. */
+async function follow(session: Session, plan: TerminalPlan, whose: "own" | "joined"): Promise<Outcome> {
+  return (await import("./follow.ts")).follow(session, plan, whose);
+}
 
 export async function runOps(argv: readonly string[], terminal: Terminal): Promise<number> {
   const screen = openScreen(terminal, wantsJson(argv) ? "json" : "text");

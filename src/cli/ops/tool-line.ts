@@ -1,7 +1,6 @@
 // Splits a line into its words and flags, far enough to find the local files that it names.
 
-import { helm } from "../../language/parse/tools/helm.ts";
-import { kubectl } from "../../language/parse/tools/kubectl.ts";
+import { helmSyntax, kubectlSyntax } from "../../language/parse/tools/syntax.ts";
 import { splitAtDashes } from "./options.ts";
 
 export interface Flag {
@@ -29,7 +28,8 @@ const moreValueFlags = `p patch patch-file from-literal from-file from-env-file 
 export function splitLine(all: readonly string[]): ToolLine {
   const [own, tail] = splitAtDashes(all);
   const tool = findTool(own[0] ?? "");
-  const valueFlags = `${tool === "helm" ? helm.valueFlags : kubectl.valueFlags} ${moreValueFlags}`.split(/\s+/);
+  const syntax = tool === "helm" ? helmSyntax : kubectlSyntax;
+  const valueFlags = `${syntax.valueFlags} ${moreValueFlags}`.split(/\s+/);
   // For kubectl, -w is the switch --watch.
   const takesValue = valueFlags.filter((name) => tool !== "kubectl" || name !== "w");
 
@@ -45,7 +45,7 @@ export function splitLine(all: readonly string[]): ToolLine {
 }
 
 function findTool(word: string): ToolLine["tool"] {
-  if (kubectl.names.includes(word)) return "kubectl";
+  if (kubectlSyntax.names.includes(word)) return "kubectl";
   return word === "helm" || word === "flux" ? word : null;
 }
 

@@ -1,15 +1,14 @@
 // Opens the WebSocket of a shell, by the same proxy and with the same certificates as every other call to the bot.
 
 import type { IncomingMessage } from "node:http";
-import { isIP, type Socket } from "node:net";
-import { connect as connectTls } from "node:tls";
-import { type ClientOptions, WebSocket } from "ws";
+import type { Socket } from "node:net";
+import { WebSocket } from "ws";
 import { maxMessageBytes, shellPath, shellProtocol } from "../../core/shells/protocol.ts";
-import { ProxyError, proxyFor } from "../../integrations/https/proxy.ts";
-import { isSecure, openTunnel, urlHost, urlPort } from "../../integrations/https/tunnel.ts";
+import { ProxyError } from "../../integrations/https/tunnel.ts";
 import { ActionableError, type BotResponse } from "../agent/bot-client.ts";
 import type { Credential, Credentials } from "../agent/credentials.ts";
 import { errorFromResponse } from "../agent/http-errors.ts";
+import { throughProxy } from "../agent/request.ts";
 import type { ShellCommand } from "./index.ts";
 
 /** The bot may answer the next time. */
@@ -70,16 +69,6 @@ async function upgrade({ origin, token }: Credential, route: Route): Promise<Con
   }
 }
 
-async function throughProxy(url: URL, { env, signal }: Route): Promise<ClientOptions> {
-  const proxy = proxyFor(url, env);
-  if (proxy === null) return {};
-
-  const host = urlHost(url);
-  const socket = await openTunnel(proxy, { host, port: urlPort(url), timeoutMs, signal });
-  const servername = isIP(host) === 0 ? host : "";
-  return { createConnection: () => (isSecure(url) ? connectTls({ socket, host, servername }) : socket) };
-}
-
 function waitForAnswer(webSocket: WebSocket, signal: AbortSignal): Promise<Connection | BotResponse> {
   const { promise, resolve, reject } = Promise.withResolvers<Connection | BotResponse>();
   const giveUp = (): void => webSocket.terminate();
@@ -107,6 +96,5 @@ async function readResponse(response: IncomingMessage): Promise<BotResponse> {
     if (text.length > maxErrorLength) break;
   }
 
-  const headers = new Headers({ "www-authenticate": response.headers["www-authenticate"] ?? "" });
-  return { status: response.statusCode ?? 0, headers, text };
+  return { status: response.statusCode ?? 0, headers: response.headers, text };
 }

@@ -6,7 +6,8 @@ import { type Dispatcher, request } from "undici";
 import { readBytes } from "../../core/http/read-bytes.ts";
 import type { RefusalCause } from "../../core/refusal.ts";
 import { type AddressRules, checkIpAddress } from "./addresses.ts";
-import { openDispatcher, ProxyError, proxyFor } from "./proxy.ts";
+import { openDispatcher, ProxyError } from "./proxy.ts";
+import { proxyFor } from "./proxy-variables.ts";
 import { AddressRefused, guardedLookup, resolveTunnelTarget } from "./resolve.ts";
 import { urlHost } from "./tunnel.ts";
 

@@ -2,7 +2,8 @@
 import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { type Dispatcher, Socks5ProxyAgent } from "undici";
 import type { Clock } from "../../core/ports/clock.ts";
-import { openDispatcher, parseProxy } from "../https/proxy.ts";
+import { openDispatcher } from "../https/proxy.ts";
+import { parseProxy } from "../https/proxy-variables.ts";
 import type { Credential } from "./credentials/exec-credential.ts";
 
 export type Tls = Pick<ConnectionOptions, "ca" | "cert" | "key" | "rejectUnauthorized" | "servername">;

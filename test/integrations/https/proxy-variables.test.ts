@@ -1,7 +1,7 @@
 // Tests how the proxy variables are read, and what a proxy is asked to connect to. No connection is made.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { proxyFor } from "../../../src/integrations/https/proxy.ts";
+import { proxyFor } from "../../../src/integrations/https/proxy-variables.ts";
 import { resolveTunnelTarget } from "../../../src/integrations/https/resolve.ts";
 import { useNames } from "../../support/names.ts";
 

@@ -1,6 +1,7 @@
 // Translates the command lines of helm.
 
 import { alwaysOff, flagValue, harmless, implied, type Line, type Tool, waiting } from "./line.ts";
+import { helmSyntax } from "./syntax.ts";
 
 const isLocal = (chart: string): boolean => /^[./~]|\.tgz$|^charts?\/|^[^:]*\/.*\/|\/$/.test(chart);
 
@@ -52,12 +53,7 @@ const noLocalChart = "The bot can't read a chart from your files.";
 const keepsChart = "The release keeps its own chart and its other values.";
 
 export const helm: Tool = {
-  names: ["helm"],
-  valueFlags: `n namespace kube-context kubeconfig o output max m revision set set-string set-file set-json version f values
-    timeout filter history-max l selector description repo post-renderer post-renderer-args set-literal labels
-    name-template server-side cascade offset template time-format color colour burst-limit qps username password
-    ca-file cert-file key-file keyring content-cache registry-config repository-cache repository-config
-    kube-apiserver kube-as-user kube-as-group kube-ca-file kube-tls-server-name kube-token`,
+  ...helmSyntax,
   flags: {
     ...implied("reuse-values"),
     ...waiting("wait"),

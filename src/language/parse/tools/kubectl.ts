@@ -10,6 +10,7 @@ import { patchTranslations } from "./kubectl-patch.ts";
 import { readTranslations } from "./kubectl-reads.ts";
 import { singleTarget } from "./kubectl-target.ts";
 import { alwaysOff, flagValue, harmless, implied, type Line, quoted, type Tool, type Translation } from "./line.ts";
+import { kubectlSyntax } from "./syntax.ts";
 
 function canI(line: Line): string {
   const [verb = "", what = ""] = line.words;
@@ -47,10 +48,7 @@ const rollouts: readonly Translation[] = [
 ];
 
 export const kubectl: Tool = {
-  names: ["kubectl", "k", "kc", "oc"],
-  valueFlags: `n namespace context cluster kubeconfig o output l selector c container f filename k kustomize since since-time tail
-    sort-by field-selector to-revision revision replicas current-replicas timeout from image for types type grace-period L as
-    as-group request-timeout v user server s token field-manager template chunk-size label-columns subresource raw`,
+  ...kubectlSyntax,
   flags: {
     ...implied("no-color"),
     ...harmless("w watch no-headers timeout request-timeout wait record o output v field-manager"),
