@@ -133,7 +133,7 @@ test("an extension that is planned again keeps the end that was asked for", () =
       rules: [],
       limits: [],
     };
-    return extend.decide(facts, { for: hour }, { ...commandContext, approvedLengthMs: 2 * hour });
+    return extend.decide(facts, { for: hour }, { ...commandContext, approvedAccess: { lengthMs: 2 * hour } });
   };
   assert.equal(again(1.5 * hour).access.lengthMs, 2 * hour);
   assert.equal(again(2 * hour).code, "already-done");

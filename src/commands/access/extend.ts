@@ -113,11 +113,11 @@ export const extend = defineChange({
   decide: (
     { grant, beneficiary, role, asked, objects, rules, limits, gains, change, operate },
     args,
-    { approvedLengthMs },
+    { approvedAccess },
   ): Draft | Refusal => {
     // A new plan keeps the end that was asked for, so two requests for one more hour don't add two.
-    const totalMs = approvedLengthMs ?? grant.lengthMs + args.for;
-    if (approvedLengthMs !== undefined && totalMs <= grant.lengthMs)
+    const totalMs = approvedAccess?.lengthMs ?? grant.lengthMs + args.for;
+    if (approvedAccess !== undefined && totalMs <= grant.lengthMs)
       return refuse(
         "already-done",
         `${grant.id} already lasts ${formatDuration(grant.lengthMs)}.`,

@@ -24,7 +24,12 @@ import {
   observeMembership,
 } from "../../features/access/model/grant-membership.ts";
 import { findOverlappingGrants, refuseAlreadyHeld } from "../../features/access/model/grant-overlap.ts";
-import { checkTakesNamespaces, readScopes, readSharedRules } from "../../features/access/model/grant-scopes.ts";
+import {
+  checkTakesNamespaces,
+  findApprovedGains,
+  readScopes,
+  readSharedRules,
+} from "../../features/access/model/grant-scopes.ts";
 import { identifyGrantee, lookUpGrantee, readPerson } from "../../features/access/model/grantee.ts";
 import {
   type OperateFacts,
@@ -123,7 +128,9 @@ export const grant = defineChange({
     const namespaces = place.namespace === null ? [null] : namespacesOf(args.on);
     const rules = await readSharedRules(cluster, role, namespaces);
     if (isRefusal(rules)) return rules;
-    const scopes = await readScopes(grants, cluster, { role, rules, namespaces, names, lasting: held.lasting });
+    const approvedGains = findApprovedGains(commandContext.approvedAccess, { rules, names });
+    const wish = { role, rules, namespaces, names, lasting: held.lasting, hasGains: approvedGains !== null };
+    const scopes = await readScopes(grants, cluster, wish);
     if (isRefusal(scopes)) return scopes;
     const { namespace: accountNamespace, installation } = grants.catalogue;
     const facts: GrantFacts = {
@@ -132,6 +139,7 @@ export const grant = defineChange({
       credential,
       cluster: place.cluster,
       scopes,
+      approvedGains,
       accountNamespace,
       installation,
       grantee,

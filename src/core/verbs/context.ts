@@ -4,6 +4,7 @@ import type { RequestId } from "../ids.ts";
 import type { KubeObject, Locator, ObjectRef } from "../kube/kube.ts";
 import type { Person } from "../person.ts";
 import type { ChatMessage } from "../ports/incident-channels.ts";
+import type { PlannedAccess } from "../records/access.ts";
 import type { Declared, Edit } from "../records/edit.ts";
 import type { Incident } from "../records/incident.ts";
 import type { Change, Plan, Undo } from "../records/plan.ts";
@@ -56,8 +57,8 @@ export interface CommandContext {
   readonly returning?: readonly Edit[];
   /** For a return whose values are back already: the full names of the workloads that it still restarts. */
   readonly restarting?: readonly string[];
-  /** With `approved`, for an extension: the total length that was approved. */
-  readonly approvedLengthMs?: number | undefined;
+  /** With `approved`, for a grant or an extension. */
+  readonly approvedAccess?: PlannedAccess | undefined;
   /** Why a Flux sync must not fetch its source. */
   readonly withoutFetch?: string;
   /** For a caller that tries the other ways itself: only this owner is asked to plan the verb's edits. */

@@ -92,7 +92,7 @@ export async function planAgain(
       ...commandContextOfRequest(request, requester),
       approved: request.plan.changes,
       approvedUndo: request.plan.undo,
-      approvedLengthMs: request.plan.access?.lengthMs,
+      approvedAccess: request.plan.access,
       ...(request.plan.returns && { returns: request.plan.returns.request }),
     },
     digestKey: request.digestKey,

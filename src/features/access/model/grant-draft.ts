@@ -34,6 +34,8 @@ export interface GrantFacts {
   readonly cluster: string;
   readonly beneficiary: Beneficiary;
   readonly scopes: readonly GrantScope[];
+  /** If set, `scopes` have only the first of their gains. */
+  readonly approvedGains: readonly string[] | null;
   readonly accountNamespace: string;
   readonly installation: Installation;
   readonly grantee: Person;
@@ -82,7 +84,7 @@ export function grantDraft(facts: GrantFacts, { lengthMs, commandContext, benefi
     lengthMs,
     probe,
     rules: facts.rules,
-    gains: listGains(scopes),
+    gains: facts.approvedGains ?? listGains(scopes),
   };
   const limits = listLimits(
     facts.rules,

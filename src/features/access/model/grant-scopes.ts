@@ -5,7 +5,7 @@ import type { ClusterNames } from "../../../core/kube/access.ts";
 import { sameRules } from "../../../core/kube/compare-rules.ts";
 import type { RightsRule } from "../../../core/kube/rights.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import { credentials, type Grant, type RoleConfig } from "../../../core/records/access.ts";
+import { credentials, type Grant, type PlannedAccess, type RoleConfig } from "../../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { namespacesOf } from "../../../core/verbs/more-namespaces.ts";
 import type { Target } from "../../../core/verbs/params.ts";
@@ -28,6 +28,8 @@ interface Wish {
   readonly namespaces: readonly (string | null)[];
   readonly names: ClusterNames;
   readonly lasting: readonly Grant[];
+  /** The approved plan lists the gains already. */
+  readonly hasGains: boolean;
 }
 
 /** Only a role that is granted by a binding in a namespace, or has `operate`, can have several of them. */
@@ -65,19 +67,31 @@ export async function readSharedRules(
 export async function readScopes(
   grants: Grants,
   cluster: Cluster,
-  { role, rules, namespaces, names, lasting }: Wish,
+  { role, rules, namespaces, names, lasting, hasGains }: Wish,
 ): Promise<readonly GrantScope[] | Refusal> {
   const scopes: GrantScope[] = [];
   for (const namespace of namespaces) {
     const wanted = { role: role.name, cluster: cluster.info.name, namespace };
     const same = lasting.find((other) => isSameBindingGrant(other, wanted, names.user)) ?? null;
-    const gained = await findGainedRights(cluster, names, { rules, namespace, lasting, same });
+    const gained = await findGainedRights(cluster, names, { rules, namespace, lasting, same, stopsAtFirst: hasGains });
     if (isRefusal(gained)) return gained;
 
     const enforced = await grants.enforcement(cluster.info.name, namespace);
     scopes.push({ namespace, enforced, gained: withAdmittedStreams(gained, { rules, enforced, same }) });
   }
   return scopes;
+}
+
+/**
+ * Right before a grant is written, only its need is checked again. The list of gains is outside the digest, and costs an
+ * access review for each right. Returns null if the list is about other rights or another user.
+ */
+export function findApprovedGains(
+  approved: PlannedAccess | undefined,
+  { rules, names }: Pick<Wish, "rules" | "names">,
+): readonly string[] | null {
+  const isSame = approved?.probe?.subject.user === names.user && sameRules(approved.rules, rules);
+  return isSame ? approved.gains : null;
 }
 
 /** A line names its namespaces, unless it holds for all of them. */

@@ -33,6 +33,8 @@ export async function findGainedRights(
     readonly lasting: readonly Grant[];
     /** The lasting grant, if any, of the same role in the same scope. */
     readonly same: Grant | null;
+    /** Only asks whether anything is gained, so the result may lack later rights. */
+    readonly stopsAtFirst: boolean;
   },
 ): Promise<GainedRights | Refusal> {
   const all = expandRules(role.rules, role.namespace);
@@ -55,6 +57,7 @@ export async function findGainedRights(
       const isHeld = answer.allowed && (grantId === null || lasting !== null);
       if (!isHeld && access !== undefined) gained.push(access);
     }
+    if (role.stopsAtFirst && gained.length > 0) break;
   }
   return { accesses: gained, lines: [...rightsLines(gained), ...urls], heldBy, isCompared: true };
 }
