@@ -58,6 +58,8 @@ export interface TargetQuery {
   readonly namespace?: string;
   readonly kind?: string;
   readonly name?: string;
+  /** Once an object has the very name, longer names may be left out. That saves listing whole kinds. */
+  readonly stopsAtExact?: true;
 }
 
 /**

@@ -255,7 +255,8 @@ async function findInCluster(
     kinds = [resource, ...(isPlain ? await findNamesakes(cluster, kind) : [])];
   }
   const { namespace, name } = parts;
-  const words = { ...(namespace === null ? {} : { namespace }), ...(name === null ? {} : { name }) };
+  const typed = { ...(namespace === null ? {} : { namespace }), ...(name === null ? {} : { name }) };
+  const words = { ...typed, stopsAtExact: true } as const;
   const found = await cluster.find(words, kinds);
   const otherwise = otherKinds(query.spec);
   if (isRefusal(found) || otherwise.length === 0 || parts.kind !== null) return found;

@@ -2,7 +2,7 @@
 
 import type { ClusterName } from "../../core/ids.ts";
 import { at, isJsonObject, listAt, textAt } from "../../core/json/json.ts";
-import { collectionPath, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
+import { collectionPath, exactName, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
 import { workloadKinds } from "../../core/kube/workload-kinds.ts";
 import type { TargetQuery } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withDetail, withFixes } from "../../core/refusal.ts";
@@ -39,23 +39,41 @@ export async function find(
 ): Promise<readonly ObjectRef[] | Refusal> {
   const kinds = await resolveKinds(parts, target.kind, resources);
   if (isRefusal(kinds)) return kinds;
+  const name = target.name ?? "";
+  const isExact = (object: ObjectRef): boolean => object.name === name;
+
+  const named = name === "" ? [] : await findInKinds(parts, kinds, { ...target, match: "name" });
+  if (isRefusal(named)) return named;
+  const isEnough = target.stopsAtExact === true && named.some(isExact);
+  const prefixed = isEnough ? [] : await findInKinds(parts, kinds, { ...target, match: "prefix" });
+  if (isRefusal(prefixed)) return prefixed;
+
+  const found = [...new Map([...named, ...prefixed].map((object) => [exactName(object), object])).values()];
+  if (name !== "" && !found.some(isExact)) found.push(...(await findUncached(parts, kinds, target)));
+  const sortKey = (object: ObjectRef): string => `${isExact(object) ? 0 : 1} ${object.namespace ?? ""}/${object.name}`;
+  return found.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : sortKey(a) > sortKey(b) ? 1 : 0)).slice(0, maxResults);
+}
+
+interface Search extends TargetQuery {
+  /** The server selects by a name. For a prefix it must send the names of all objects. */
+  readonly match: "name" | "prefix";
+}
+
+async function findInKinds(
+  parts: FindParts,
+  kinds: readonly Kind[],
+  search: Search,
+): Promise<readonly ObjectRef[] | Refusal> {
   const found: ObjectRef[] = [];
   const forbidden: Refusal[] = [];
-  for (const kind of kinds) {
-    const matches = await findByKind(parts, kind, target);
+  for (const matches of await Promise.all(kinds.map((kind) => findByKind(parts, kind, search)))) {
     // A person searches the kinds that they may list, and is refused only if there are none.
     if (isRefusal(matches) && matches.code === "cluster-forbids" && parts.reviews !== null) forbidden.push(matches);
     else if (isRefusal(matches)) return matches;
     else found.push(...matches);
   }
   const [first] = forbidden;
-  if (first !== undefined && forbidden.length === kinds.length) return first;
-  const name = target.name ?? "";
-  if (name !== "" && !found.some((object) => object.name === name))
-    found.push(...(await findUncached(parts, kinds, target)));
-  const sortKey = (object: ObjectRef): string =>
-    `${object.name === name ? 0 : 1} ${object.namespace ?? ""}/${object.name}`;
-  return found.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : sortKey(a) > sortKey(b) ? 1 : 0)).slice(0, maxResults);
+  return first !== undefined && forbidden.length === kinds.length ? first : found;
 }
 
 const resourceName = (kind: Kind): string => (kind.group === "" ? kind.resource : `${kind.resource}.${kind.group}`);
@@ -90,7 +108,7 @@ function isCachedKind(cache: WorkloadCache, kind: Kind): boolean {
   return workloadKinds.cached.resources.includes(resourceName(kind)) && cache.isWarm;
 }
 
-async function findByKind(parts: FindParts, kind: Kind, words: TargetQuery): Promise<readonly ObjectRef[] | Refusal> {
+async function findByKind(parts: FindParts, kind: Kind, words: Search): Promise<readonly ObjectRef[] | Refusal> {
   const isCached = isCachedKind(parts.cache, kind);
   if (parts.reviews === null && !isCached) return await findOnServer(parts, kind, words);
   const places = await listableNamespaces(parts, kind, words.namespace ?? null);
@@ -172,7 +190,7 @@ function listForbiddenRefusal(cluster: string, kind: Kind, namespace: string | n
 async function findInNamespaces(
   parts: FindParts,
   kind: Kind,
-  { words, places }: { readonly words: TargetQuery; readonly places: readonly (string | null)[] },
+  { words, places }: { readonly words: Search; readonly places: readonly (string | null)[] },
 ): Promise<readonly ObjectRef[] | Refusal> {
   if (places.length > maxNamespaces)
     return withFixes(
@@ -193,24 +211,17 @@ async function findInNamespaces(
   return found;
 }
 
-async function findOnServer(
-  parts: FindParts,
-  kind: Kind,
-  target: TargetQuery,
-): Promise<readonly ObjectRef[] | Refusal> {
-  const name = target.name ?? "";
-  const path = collectionPath(kind, target.namespace ?? null);
-  const found = new Map<string, ObjectRef>();
-  const queries = name === "" ? [{}] : [{ fieldSelector: `metadata.name=${name}` }, {}];
-  for (const query of queries) {
-    const refusal = await forEachItem(parts, path, query, (item) => {
-      const ref = toObjectRef(parts.name, kind, item);
-      if (ref.name.startsWith(name)) found.set(ref.uid, ref);
-      return found.size < maxResults;
-    });
-    if (refusal !== null) return refusal;
-  }
-  return [...found.values()];
+async function findOnServer(parts: FindParts, kind: Kind, search: Search): Promise<readonly ObjectRef[] | Refusal> {
+  const name = search.name ?? "";
+  const path = collectionPath(kind, search.namespace ?? null);
+  const query = search.match === "name" ? { fieldSelector: `metadata.name=${name}` } : {};
+  const found: ObjectRef[] = [];
+  const refusal = await forEachItem(parts, path, query, (item) => {
+    const ref = toObjectRef(parts.name, kind, item);
+    if (ref.name.startsWith(name)) found.push(ref);
+    return found.length < maxResults;
+  });
+  return refusal ?? found;
 }
 
 /** Passes each item to `take` until it returns false. */

@@ -33,9 +33,11 @@ export async function readWorkload(
 
 /** Lists all of them in a namespace. Their selectors and targets say which workloads they apply to. */
 export async function readNeighbours(cluster: Cluster, namespace: string | null): Promise<Neighbours | Refusal> {
-  const neighbours = await readAutoscalers(cluster, namespace);
+  const [neighbours, disruptionBudgets] = await Promise.all([
+    readAutoscalers(cluster, namespace),
+    listObjects(cluster, "poddisruptionbudgets.policy", namespace),
+  ]);
   if (isRefusal(neighbours)) return neighbours;
-  const disruptionBudgets = await listObjects(cluster, "poddisruptionbudgets.policy", namespace);
   return isRefusal(disruptionBudgets) ? disruptionBudgets : { ...neighbours, disruptionBudgets };
 }
 

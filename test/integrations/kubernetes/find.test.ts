@@ -32,7 +32,7 @@ function scene(answer: Json | Refusal) {
     const found = await find(parts, { namespace: "shop", name }, ["deployments.apps"]);
     return isRefusal(found) ? found.code : found.map((object) => object.name);
   };
-  return { asked, names };
+  return { parts, asked, names };
 }
 
 test("an exact name that the caches lack is asked for, and stands before what they have of its prefix", async () => {
@@ -51,4 +51,22 @@ test("what the caches have is not asked for, and neither is a place", async () =
 test("while the server does not answer, the caches' word is all there is", async () => {
   const { names } = scene(refuse("cluster-unreachable", "Cluster dev does not answer.", "Try again."));
   assert.deepEqual(await names("new"), ["newer-than-all"]);
+});
+
+test("a typed name that an object has lists no whole kind, and any other name still finds the longer ones", async () => {
+  const podKind = { ...deploymentKind, group: "", resource: "pods", kind: "Pod" };
+  const { parts, asked } = scene({ items: [{ metadata: { ...metadata, name: "newer-than-all-x7k2p" } }] });
+  const discovery = { kindOf: async (word) => (word === "pods" ? podKind : deploymentKind) };
+  const kinds = ["pods", "deployments.apps"];
+  const search = (name) => find({ ...parts, discovery }, { namespace: "shop", name, stopsAtExact: true }, kinds);
+
+  assert.deepEqual((await search("newer-than-all"))[0], older);
+  assert.deepEqual(asked.splice(0), ["/api/v1/namespaces/shop/pods metadata.name=newer-than-all"]);
+
+  const pods = (await search("newer")).filter(({ kind }) => kind === podKind);
+  assert.deepEqual(
+    pods.map(({ name }) => name),
+    ["newer-than-all-x7k2p"],
+  );
+  assert.ok(asked.includes("/api/v1/namespaces/shop/pods undefined"), asked.join("\n"));
 });
