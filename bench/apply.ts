@@ -1,4 +1,4 @@
-// Benchmarks `apply` of new and changed objects against `kubectl apply --server-side`, on the real control plane.
+// Benchmarks the CPU, calls and memory of `apply` with up to 1,000 new and changed objects, on the real control plane.
 import { setTimeout as pause } from "node:timers/promises";
 import { createNamespace } from "../test/cluster/test-cluster.ts";
 import { idOf, requestChange, sendCommand } from "../test/support/chat.ts";
@@ -7,7 +7,7 @@ import type { BenchOptions } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { median } from "./statistics.ts";
 import { applyManifest } from "./support/apply-manifest.ts";
-import { applyByBot, applyByKubectl, type BotRun, type KubectlRun } from "./support/apply-runs.ts";
+import { applyByBot, type BotRun } from "./support/apply-runs.ts";
 import { type ApplyStage, memoryLimitBytes, otherWorkload, startApplyStage } from "./support/apply-stage.ts";
 import { repeatDuring } from "./support/repeat-during.ts";
 
@@ -15,7 +15,6 @@ interface Run {
   readonly objects: number;
   readonly kind: (typeof kinds)[number];
   readonly bot: BotRun;
-  readonly kubectl: KubectlRun;
 }
 
 const kinds = ["new", "changed"] as const;
@@ -27,11 +26,11 @@ export async function measure({ quick, sizes, profile }: BenchOptions): Promise<
   const cleanUp: (() => Promise<void>)[] = [];
   try {
     const stage = await startApplyStage({ after: (work) => void cleanUp.unshift(work) }, profile);
-    await compare(stage, "warm-up", warmUpObjects);
+    await applyTwice(stage, "warm-up", warmUpObjects);
 
     const counts = sizes ?? (quick ? [10, 100] : [10, 100, 1_000]);
     const runs: Run[] = [];
-    for (const objects of counts) runs.push(...(await compare(stage, `apply-${objects}`, objects)));
+    for (const objects of counts) runs.push(...(await applyTwice(stage, `apply-${objects}`, objects)));
 
     const votes = await voteDuringApply(stage, Math.max(...counts));
     return [...runs.flatMap((run) => [...runFigures(run), ...growthFigures(run, runs)]), ...votes];
@@ -40,16 +39,13 @@ export async function measure({ quick, sizes, profile }: BenchOptions): Promise<
   }
 }
 
-async function compare(stage: ApplyStage, namespace: string, objects: number): Promise<readonly Run[]> {
-  const { cluster } = stage;
-  const ofKubectl = `${namespace}-kubectl`;
-  for (const name of [namespace, ofKubectl]) await createNamespace(cluster, name);
+async function applyTwice(stage: ApplyStage, namespace: string, objects: number): Promise<readonly Run[]> {
+  await createNamespace(stage.cluster, namespace);
 
   const runs: Run[] = [];
   for (const [version, kind] of kinds.entries()) {
     const bot = await applyByBot(stage, applyManifest({ namespace, objects, version }));
-    const kubectl = await applyByKubectl(cluster, applyManifest({ namespace: ofKubectl, objects, version }));
-    runs.push({ objects, kind, bot, kubectl });
+    runs.push({ objects, kind, bot });
   }
   return runs;
 }
@@ -83,18 +79,13 @@ async function timeVote(env: BotEnv): Promise<number> {
   return tookMs;
 }
 
-function runFigures({ objects, kind, bot, kubectl }: Run): readonly Figure[] {
+function runFigures({ objects, kind, bot }: Run): readonly Figure[] {
   const aim = (value: number) => objects >= minBoundObjects && { bound: atMost(value) };
   const figures: readonly Figure[] = [
-    { name: "to-card", value: bot.toCardMs, unit: "ms" },
-    { name: "to-last-write", value: bot.toLastWriteMs, unit: "ms" },
-    { name: "time.kubectl", value: kubectl.tookMs, unit: "ms" },
-    { name: "to-last-write.against-kubectl", value: bot.toLastWriteMs / kubectl.tookMs, unit: "ratio", ...aim(1.5) },
     { name: "cpu-to-card", value: bot.cpuToCardMs, unit: "ms" },
     { name: "cpu", value: bot.cpuMs, unit: "ms" },
     { name: "calls-to-card", value: bot.callsToCard / objects, unit: "calls/object" },
     { name: "calls", value: bot.calls / objects, unit: "calls/object", ...aim(6) },
-    { name: "calls.kubectl", value: kubectl.calls / objects, unit: "calls/object" },
     {
       name: "peak-memory",
       value: bot.peakBytes / 1e6,

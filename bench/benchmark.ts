@@ -27,6 +27,11 @@ export interface Benchmark {
 
 export const benchmarks: readonly Benchmark[] = [
   {
+    name: "main-jobs",
+    summary: "seven main jobs by Slack, the page, the terminal and MCP, against kubectl, on the real control plane",
+    load: async () => (await import("./main-jobs/measure.ts")).measure,
+  },
+  {
     name: "http-command",
     summary: "signed /ops status in HTTP mode, open loop, against a bare Bolt app",
     load: async () => (await import("./http-command.ts")).measure,
@@ -39,13 +44,13 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "cluster-status",
-    summary: "status with 5,000 pods against kubectl get pods and against a warm client's Table",
+    summary: "status with 5,000 pods against a warm client's Table, and how soon it shows a change",
     load: async () => (await import("./cluster-status.ts")).measure,
   },
   {
     name: "diagnose",
     guards: ["diagnose.workload.ten-people.calls-against-one", "diagnose.cluster.ten-people.calls-against-one"],
-    summary: "diagnose with 5,000 pods on 500 nodes against kubectl listing the same; ten who ask at once against one",
+    summary: "diagnose with 5,000 pods on 500 nodes: ten who ask at once against one",
     load: async () => (await import("./diagnose.ts")).measure,
   },
   {
@@ -145,7 +150,7 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "apply",
-    summary: "apply of 10, 100 and 1,000 objects against kubectl apply --server-side, and a vote meanwhile",
+    summary: "CPU, calls and memory of an apply of 10, 100 and 1,000 objects, and a vote meanwhile",
     load: async () => (await import("./apply.ts")).measure,
   },
   {

@@ -1,8 +1,7 @@
-// Benchmarks `status` on 5,000 pods against kubectl and a warm client, and measures how soon a change shows.
+// Benchmarks `status` on 5,000 pods against a warm client, and measures how soon a change shows.
 import { join } from "node:path";
 import type { BenchOptions } from "./benchmark.ts";
 import { atLeast, atMost, type Bound, type Figure } from "./figure.ts";
-import { findKubectl, timeKubectl } from "./kubectl.ts";
 import { openLoop } from "./open-loop.ts";
 import { signedCommand } from "./signed-command.ts";
 import { median, medianRatio } from "./statistics.ts";
@@ -13,51 +12,36 @@ import type { WorldFacts } from "./support/world.ts";
 import { inTemporaryDirectory } from "./temporary.ts";
 
 const shape = { namespaces: 20, workloads: 10, podsPerWorkload: 25 };
-/** So many objects change each second while everything is measured: nothing stays rendered for long. */
-const changesPerSecond = 10;
 
 export async function measure(pace: BenchOptions): Promise<readonly Figure[]> {
   return inTemporaryDirectory(async (directory) => {
     const kubeconfig = join(directory, "kubeconfig");
     const server = await startPart("kube-server.ts", { detail: { ...shape, kubeconfig } });
-    const churn = setInterval(
-      () => void server.ask("change", `registry.example/shop/churn:${Date.now()}`),
-      1_000 / changesPerSecond,
-    );
     const world = await startPart("world.ts", { detail: { kubeconfig } });
     const bot = await startPart("bot.ts", { detail: world.ready });
     const facts = world.ready as unknown as WorldFacts;
     const told = async (text: string, index: number) => tell(facts, bot, { text, index });
     await untilWarm(told);
     try {
-      const against = await againstKubectl(pace, { directory, kubeconfig, told });
-      clearInterval(churn);
       return [
-        ...against,
         ...(await changeSeen(pace, server, told)),
         ...(await againstTable(pace, { directory, kubeconfig, server })),
       ];
     } finally {
-      clearInterval(churn);
       for (const part of [bot, world, server]) await part.stop();
     }
   });
 }
 
-interface Told {
-  readonly body: string;
-  readonly tookMs: number;
-}
-
-type Telling = (text: string, index: number) => Promise<Told>;
+type Telling = (text: string, index: number) => Promise<string>;
 
 async function tell(
   world: WorldFacts,
   bot: Part,
   { text, index }: { readonly text: string; readonly index: number },
-): Promise<Told> {
+): Promise<string> {
   let body = "";
-  const { latencies, errors } = await openLoop({
+  const { errors } = await openLoop({
     url: String(bot.ready.url),
     perSecond: 1_000,
     commands: [signedCommand(world, text, index)],
@@ -67,59 +51,16 @@ async function tell(
     },
   });
   if (errors.length > 0) throw new Error(`${text}: ${errors[0]}`);
-  return { body, tookMs: latencies[0] ?? Number.NaN };
+  return body;
 }
 
 async function untilWarm(told: Telling): Promise<void> {
   const deadline = Date.now() + 60_000;
   for (let index = 0; Date.now() < deadline; index += 1) {
-    if ((await told("status production:", index)).body.includes("5000 of 5000 pods ready")) return;
+    if ((await told("status production:", index)).includes("5000 of 5000 pods ready")) return;
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
   throw new Error("the bot's cache did not become warm within a minute");
-}
-
-async function againstKubectl(
-  { quick }: BenchOptions,
-  { directory, kubeconfig, told }: { readonly directory: string; readonly kubeconfig: string; readonly told: Telling },
-): Promise<readonly Figure[]> {
-  const kubectl = findKubectl();
-  const scopes = [
-    { name: "namespace", text: "status team-07", args: ["-n", "team-07"], says: "250 of 250 pods ready" },
-    { name: "cluster", text: "status production:", args: ["-A"], says: "5000 of 5000 pods ready" },
-  ];
-  const figures: Figure[] = [];
-  for (const { name, text, args, says } of scopes) {
-    const ours: number[] = [];
-    const theirs: number[] = [];
-    for (let round = 0; round < (quick ? 7 : 21); round += 1) {
-      const answer = await told(text, round);
-      if (!answer.body.includes(says) || !answer.body.includes("As of")) throw new Error(`${text} said ${answer.body}`);
-      ours.push(answer.tookMs);
-      if (kubectl !== null)
-        theirs.push(
-          await timeKubectl(kubectl, {
-            kubeconfig,
-            cache: join(directory, "kubectl-cache"),
-            args: ["get", "pods", ...args],
-          }),
-        );
-    }
-    figures.push({ name: `cluster-status.${name}.countersign`, value: median(ours), unit: "ms" });
-    if (kubectl === null) continue;
-    figures.push(
-      { name: `cluster-status.${name}.kubectl`, value: median(theirs), unit: "ms" },
-      {
-        name: `cluster-status.${name}.kubectl-against-countersign`,
-        value: medianRatio(theirs, ours),
-        unit: "ratio",
-        bound: atLeast(10),
-      },
-    );
-  }
-  if (kubectl === null)
-    process.stdout.write("# no kubectl on PATH: nothing to compare status with. Install it, or set KUBECTL.\n");
-  return figures;
 }
 
 /** From the server's event until an answer shows it; the worst of all tries. */
@@ -129,7 +70,7 @@ async function changeSeen({ quick }: BenchOptions, server: Part, told: Telling):
     const tag = `changed-${round}-${Date.now()}`;
     const startedAt = performance.now();
     if ((await server.ask("change", `registry.example/shop/service:${tag}`)) === 0) throw new Error("nobody watches");
-    while (!(await told("status team-00/service-00", round)).body.includes(tag)) {
+    while (!(await told("status team-00/service-00", round)).includes(tag)) {
       if (performance.now() - startedAt > 10_000) throw new Error("a change was not seen within 10 s");
     }
     took.push(performance.now() - startedAt);

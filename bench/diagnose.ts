@@ -1,9 +1,8 @@
-// Benchmarks `diagnose` on a workload and a cluster against kubectl, and ten concurrent users against one.
+// Benchmarks `diagnose` of a workload and of a cluster with 5,000 pods: ten concurrent users against one.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BenchOptions } from "./benchmark.ts";
-import { atLeast, atMost, type Figure } from "./figure.ts";
-import { findKubectl, timeKubectl } from "./kubectl.ts";
+import { atMost, type Figure } from "./figure.ts";
 import { median, medianRatio } from "./statistics.ts";
 import type { DiagnoseQuery, DiagnoseResult } from "./support/diagnose.ts";
 import { type Part, startPart } from "./support/start-part.ts";
@@ -15,20 +14,6 @@ const people = Array.from({ length: 10 }, (_, index) => `person-${index}`);
 /** What is read is shared for a second: each question is to be a new one. */
 const apartMs = 1_100;
 
-/** What an engineer lists one after the other; the nodes and logs that `diagnose` reads besides are not counted. */
-const around = [
-  "services",
-  "endpointslices",
-  "ingresses",
-  "horizontalpodautoscalers",
-  "poddisruptionbudgets",
-  "resourcequotas",
-  "networkpolicies",
-  "events",
-];
-const ofWorkload = ["deployments", "pods", "replicasets"];
-const ofCluster = ["deployments", "statefulsets", "daemonsets", "pods"];
-
 export async function measure({ quick, guards }: BenchOptions): Promise<readonly Figure[]> {
   return inTemporaryDirectory(async (directory) => {
     const kubeconfig = join(directory, "kubeconfig");
@@ -38,56 +23,26 @@ export async function measure({ quick, guards }: BenchOptions): Promise<readonly
     // On a busy machine a question outlasts the second for which reads are shared. So CI counts on a clock that stands still.
     const pass = (ms: number) => (guards ? bot.ask("step", ms) : sleep(ms));
     const failing = `team-${String(count - 1).padStart(2, "0")}`;
-    const inTeam = around.map((kind) => ["get", kind, "-n", failing]);
-    const label = ["-l", "app.kubernetes.io/name=checkout"];
     const questions = [
-      {
-        name: "workload",
-        workload: `${failing}/checkout`,
-        lists: [...ofWorkload.map((kind) => ["get", kind, "-n", failing, ...label]), ...inTeam],
-      },
-      {
-        name: "cluster",
-        workload: null,
-        lists: [...ofCluster.map((kind) => ["get", kind, "-A"]), ["get", "nodes"], ...inTeam],
-      },
+      { name: "workload", workload: `${failing}/checkout` },
+      { name: "cluster", workload: null },
     ];
     try {
       const figures: Figure[] = [];
-      for (const { name, workload, lists } of questions) {
-        const listing = listingWith({ kubeconfig, cache: join(directory, "kubectl-cache") }, lists);
+      for (const { name, workload } of questions) {
         const [of, ask, rounds] = [`diagnose.${name}`, requesterOfCase(workload, { bot, server, pass }), quick ? 2 : 9];
         const { counts, times } = await tenAgainstOne(of, ask, {
           rounds,
           warmUp: guards ? 1 : Math.min(rounds + 1, 6),
         });
         figures.push(...counts);
-        if (!guards) figures.push(...times, ...(await againstKubectl(of, ask, { listing, rounds })));
+        if (!guards) figures.push(...times);
       }
       return figures;
     } finally {
       for (const part of [bot, server]) await part.stop();
     }
   });
-}
-
-/** Milliseconds of all lists together, each a process of its own; null without a kubectl. */
-function listingWith(
-  place: { readonly kubeconfig: string; readonly cache: string },
-  lists: readonly (readonly string[])[],
-): (() => Promise<number>) | null {
-  const kubectl = findKubectl();
-  if (kubectl === null) return null;
-  return async () => {
-    let tookMs = 0;
-    for (const args of lists) tookMs += await timeKubectl(kubectl, { ...place, args, says: "" });
-    return tookMs;
-  };
-}
-
-interface Comparison {
-  readonly listing: (() => Promise<number>) | null;
-  readonly rounds: number;
 }
 
 type Counted = DiagnoseResult & { readonly calls: number };
@@ -146,25 +101,4 @@ async function tenAgainstOne(
     { name: `${of}.ten-people.held`, value: median(ten.map(({ heldMs }) => heldMs)), unit: "ms", bound: atMost(50) },
   ];
   return { counts, times };
-}
-
-async function againstKubectl(of: string, ask: Ask, { listing, rounds }: Comparison): Promise<readonly Figure[]> {
-  const ours: Counted[] = [];
-  const theirs: number[] = [];
-  for (let round = 0; round < rounds; round += 1) {
-    ours.push(await ask(people.slice(0, 1)));
-    if (listing !== null) theirs.push(await listing());
-  }
-  const took = ours.map(({ tookMs }) => tookMs);
-  const figures: Figure[] = [
-    { name: `${of}.countersign`, value: median(took), unit: "ms" },
-    { name: `${of}.held`, value: median(ours.map(({ heldMs }) => heldMs)), unit: "ms", bound: atMost(50) },
-  ];
-  if (listing === null) return figures;
-  const ratio = { value: medianRatio(theirs, took), unit: "ratio", bound: atLeast(10) };
-  return [
-    ...figures,
-    { name: `${of}.kubectl`, value: median(theirs), unit: "ms" },
-    { name: `${of}.kubectl-against-countersign`, ...ratio },
-  ];
 }

@@ -1,11 +1,12 @@
 // Fills the measured figures into the pages that quote them. A quote is a number and a comment: `19.3<!-- NAME -->`.
+// A figure that misses its aim is written in bold.
 import { readFileSync } from "node:fs";
 import { shortCommit } from "../src/app/commit.ts";
 import type { Results } from "./results.ts";
 
 export const quotingPages = ["README.md", "docs/operate/sizing.md", "bench/figures.md"] as const;
 
-const quote = /[\d.,]+<!-- ([\w-]+(?:\.[\w-]+)+) -->/g;
+export const quote = /(?:[\d.,]+|\*\*[\d.,]+\*\*)<!-- ([\w-]+(?:\.[\w-]+)+) -->/g;
 const machinesTable = /(?<=<!-- machines -->\n).*?(?=<!-- \/machines -->)/s;
 const missedTable = /(?<=<!-- missed -->\n).*?(?=<!-- \/missed -->)/s;
 
@@ -29,11 +30,16 @@ export function withFigures(text: string, { runs, figures }: Results): string {
     ...Object.entries(runs).map(([name, { machine }]) => [`${name}.cores`, machine.cores] as const),
     ...figures.map(({ name, value }) => [name, value] as const),
   ]);
-  const withTables = text.replace(machinesTable, formatMachines(runs)).replace(missedTable, formatMissed(figures));
+  const missed = new Set(figures.filter(({ met }) => !met).map(({ name }) => name));
+  const quoted = new Set(quotedNames(text));
+  const unquoted = figures.filter(({ name }) => !quoted.has(name));
+
+  const withTables = text.replace(machinesTable, formatMachines(runs)).replace(missedTable, formatMissed(unquoted));
   return withTables.replace(quote, (_quote, name: string) => {
     const value = values.get(name);
     if (value === undefined) throw new Error(`${name} is quoted, but is not in bench/results.json or bench/soak.json`);
-    return `${formatNumber(value)}<!-- ${name} -->`;
+    const mark = missed.has(name) ? "**" : "";
+    return `${mark}${formatNumber(value)}${mark}<!-- ${name} -->`;
   });
 }
 
@@ -45,7 +51,7 @@ function formatMissed(figures: Results["figures"]): string {
       ? []
       : `| \`${name}\` | ${formatNumber(value)} | ${bound.kind.replace("-", " ")} ${formatNumber(bound.value)} | ${unit} |`,
   );
-  if (rows.length === 0) return "\nThe saved results meet every bound.\n\n";
+  if (rows.length === 0) return "\nAll other saved results meet their bounds.\n\n";
 
   return ["", "| figure | measured | aim | unit |", "|---|--:|---|---|", ...rows, "", ""].join("\n");
 }

@@ -1,4 +1,4 @@
-// Applies one manifest through the bot or with kubectl, and reads the calls of either from the API server's audit log.
+// Applies one manifest through the bot, and reads its calls from the API server's audit log.
 import { writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Message } from "../../demo/slack/records.ts";
@@ -6,18 +6,11 @@ import { stateLabels } from "../../src/changes/render/state-labels.ts";
 import { endStates } from "../../src/core/records/request-states.ts";
 import type { AuditEvent } from "../../test/cluster/audit-events.ts";
 import { output, type TestCluster } from "../../test/cluster/test-cluster.ts";
-import { approve, idOf, messageText } from "../../test/support/chat.ts";
+import { approve, messageText } from "../../test/support/chat.ts";
 import { ana, type BotEnv, ben, finn } from "../../test/support/test-env.ts";
 import type { ApplyStage } from "./apply-stage.ts";
 
-export interface KubectlRun {
-  readonly tookMs: number;
-  readonly calls: number;
-}
-
 export interface BotRun {
-  readonly toCardMs: number;
-  readonly toLastWriteMs: number;
   readonly cpuToCardMs: number;
   readonly cpuMs: number;
   readonly callsToCard: number;
@@ -38,21 +31,18 @@ export async function applyByBot({ cluster, env, bot }: ApplyStage, manifest: st
   const [cardAt, cpuAtCard] = [Date.now(), cpuMs()];
 
   await approve(env, ben, card);
-  const votedAt = await castLastVote(env, card);
+  await approve(env, finn, card);
   await untilDone(env, card);
-  const cpuAtEnd = cpuMs();
+  const [cpuAtEnd, peakBytes] = [cpuMs(), bot.peakBytes()];
 
-  const calls = await callsSince(cluster, startedAt, "countersign");
-  const writes = calls.filter((call) => isWrite(call) && call.userAgent?.includes(idOf(card)));
-  if (writes.length === 0) throw new Error(`the API server has logged no write of ${idOf(card)}`);
+  const calls = await callsSince(cluster, startedAt);
+  await untilObserved(cluster);
   return {
-    toCardMs: cardAt - startedAt,
-    toLastWriteMs: Math.max(...writes.map(receivedAt)) - votedAt,
     cpuToCardMs: cpuAtCard - cpuAtStart,
     cpuMs: cpuAtEnd - cpuAtStart,
     callsToCard: calls.filter((call) => receivedAt(call) <= cardAt).length,
     calls: calls.length,
-    peakBytes: bot.peakBytes(),
+    peakBytes,
   };
 }
 
@@ -64,19 +54,6 @@ async function requestApply({ slack }: BotEnv, manifest: string): Promise<Messag
   return slack.waitUntil(findCard, "the card of the apply", giveUpMs);
 }
 
-/** Returns when the form was submitted. Opening it is not a part of the vote. */
-async function castLastVote(env: BotEnv, card: Message): Promise<number> {
-  const { slack } = env;
-  await env.press(finn, card, "open-approve");
-  await slack.waitForModal(finn);
-
-  const votedAt = Date.now();
-  const outcome = await slack.as(finn).submit({});
-  if (!outcome.ok) throw new Error(`the last vote was not taken: ${JSON.stringify(outcome)}`);
-  while (slack.modalsOf(finn).length > 0) await slack.as(finn).closeModal();
-  return votedAt;
-}
-
 async function untilDone({ slack }: BotEnv, card: Message): Promise<void> {
   const hasEnded = ({ ts, text }: Message): boolean =>
     ts === card.ts && endLabels.some((label) => text.includes(` ${label} (`));
@@ -84,27 +61,19 @@ async function untilDone({ slack }: BotEnv, card: Message): Promise<void> {
   if (!ended.text.includes("is done and verified")) throw new Error(`the apply ended so: ${messageText(ended)}`);
 }
 
-export async function applyByKubectl(cluster: TestCluster, manifest: string): Promise<KubectlRun> {
-  const startedAt = Date.now();
-  await output(cluster.kubectlWithInput("admin", manifest, "apply", "--server-side", "-f", "-"));
-  const tookMs = Date.now() - startedAt;
-  const calls = await callsSince(cluster, startedAt, "kubectl");
-
-  // The controllers must not work on these Deployments during the next run.
+/** The controllers must not work on these Deployments during the next run. */
+async function untilObserved(cluster: TestCluster): Promise<void> {
   const generations = "jsonpath={range .items[*]}{.metadata.generation}={.status.observedGeneration} {end}";
   const isObserved = async (): Promise<boolean> =>
     /^(?:(\d+)=\1 ?)*$/.test(await output(cluster.kubectl("admin", "get", "deployments", "-A", "-o", generations)));
   while (!(await isObserved())) await pause(2_000);
-  return { tookMs, calls: calls.length };
 }
 
 const receivedAt = (call: AuditEvent): number => Date.parse(call.requestReceivedTimestamp);
 
-const isWrite = ({ verb, requestURI }: AuditEvent): boolean => verb === "patch" && !requestURI.includes("dryRun");
-
 /** A watch is logged at its start and at its end. */
-async function callsSince(cluster: TestCluster, since: number, program: string): Promise<readonly AuditEvent[]> {
+async function callsSince(cluster: TestCluster, since: number): Promise<readonly AuditEvent[]> {
   const events = await cluster.auditEvents();
-  const own = events.filter((event) => receivedAt(event) >= since && event.userAgent?.startsWith(program));
+  const own = events.filter((event) => receivedAt(event) >= since && event.userAgent?.startsWith("countersign"));
   return [...new Map(own.map((event) => [event.auditID, event])).values()];
 }

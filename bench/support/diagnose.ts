@@ -21,7 +21,6 @@ export interface DiagnoseQuery {
 }
 
 export interface DiagnoseResult {
-  readonly tookMs: number;
   readonly cpuMs: number;
   /** The longest that nothing else could run. */
   readonly heldMs: number;
@@ -69,14 +68,12 @@ await servePart(async () => {
         const holds = monitorEventLoopDelay({ resolution: 1 });
         holds.enable();
         const before = process.cpuUsage();
-        const startedAt = performance.now();
         const says = await Promise.all(people.map((who) => ask(workload, who)));
-        const tookMs = performance.now() - startedAt;
         const { user, system } = process.cpuUsage(before);
         // The last hold is counted when the loop turns once more.
         await new Promise((resolve) => setTimeout(resolve, 5));
         holds.disable();
-        return { tookMs, cpuMs: (user + system) / 1_000, heldMs: holds.max / 1e6, says };
+        return { cpuMs: (user + system) / 1_000, heldMs: holds.max / 1e6, says };
       },
     },
     stop: () => clusters.close(),

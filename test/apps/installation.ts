@@ -6,6 +6,7 @@ import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { parseDocument } from "yaml";
 import { startShipped, withoutSlackRates } from "../../bench/shipped.ts";
+import type { LocalSlackOptions } from "../../demo/slack/local-slack.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { programsFor } from "../cluster/build.ts";
 import { freePort } from "../cluster/ports.ts";
@@ -29,8 +30,17 @@ export interface Site {
   readonly channels?: readonly string[];
 }
 
+/** What an installation has beyond the first run of `init`. */
+export interface Additions {
+  readonly port?: number;
+  readonly env?: NodeJS.ProcessEnv;
+  readonly slackSignIn?: LocalSlackOptions["signIn"];
+  /** Runs before the bot's first start, so nobody has to approve it. */
+  readonly configure?: (init: (command: string) => Promise<string>, configFile: string) => Promise<void>;
+}
+
 /** `stack` ends what is started here. */
-export async function install(stack: AsyncDisposableStack, site: Site, log: (text: string) => void) {
+export async function install(stack: AsyncDisposableStack, site: Site & Additions, log: (text: string) => void) {
   const home = stack.adopt(mkdtempSync(join(tmpdir(), "countersign-apps-")), (path) =>
     rmSync(path, { recursive: true }),
   );
@@ -49,6 +59,7 @@ export async function install(stack: AsyncDisposableStack, site: Site, log: (tex
     SLACK_API_URL: slack.apiUrl,
     SLACK_BOT_TOKEN: slack.botToken,
     SLACK_APP_TOKEN: slack.appToken,
+    ...site.env,
   };
 
   /** `init` ends with a check that fails until its steps are done, so the steps decide. */
@@ -71,8 +82,9 @@ export async function install(stack: AsyncDisposableStack, site: Site, log: (tex
   }
 
   await init(`countersign ${firstRun} --context bot --cluster-users ana=alice`);
-  const port = await freePort();
+  const port = site.port ?? (await freePort());
   setPort(configFile, port);
+  await site.configure?.(init, configFile);
   let bot = await startBot();
   stack.defer(() => bot.stop());
 
@@ -90,7 +102,7 @@ export async function install(stack: AsyncDisposableStack, site: Site, log: (tex
       log((await request("#general", "policy apply because the apps need this", { checkMs: 60_000 })).text);
   }
 
-  return { url: `http://127.0.0.1:${port}`, cluster, cli, kubectl, request, approveWaiting, add };
+  return { url: `http://127.0.0.1:${port}`, home, cluster, slack, cli, kubectl, request, approveWaiting, add };
 }
 
 export async function startCluster(stack: AsyncDisposableStack, name: string, site: Site): Promise<TestCluster> {
@@ -127,8 +139,9 @@ function setPort(configFile: string, port: number): void {
   writeFileSync(configFile, config.toString());
 }
 
-function startSlack({ channels = [] }: Site) {
+function startSlack({ channels = [], slackSignIn }: Site & Additions) {
   const [general] = privateChannels;
   const own = channels.map((channel, index) => ({ ...general, id: `C0APP${index}`, name: channel.slice(1) }));
-  return startLocalSlack({ port: 0, limits: "off", channels: [...privateChannels, ...own] });
+  const signIn = slackSignIn && { signIn: slackSignIn };
+  return startLocalSlack({ port: 0, limits: "off", channels: [...privateChannels, ...own], ...signIn });
 }

@@ -160,6 +160,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
     "src/cli/plugin/build.ts",
     "src/integrations/yaml",
     "src/integrations/github-actions/inputs.ts",
+    "bench/main-jobs/app.ts",
     "demo",
     "test",
   ],

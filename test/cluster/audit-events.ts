@@ -22,6 +22,8 @@ export type AuditEvent = {
   /** The body that was sent, for changes (not of secrets). */
   readonly requestObject?: unknown;
   readonly requestReceivedTimestamp: string;
+  /** When the stage was reached, such as the end of the answer. */
+  readonly stageTimestamp: string;
 };
 
 /**

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { parse } from "yaml";
 import { benchmarks, soak } from "../../bench/benchmark.ts";
-import { quotedNames, quotingPages, readResults, withFigures } from "../../bench/quotes.ts";
+import { quote, quotedNames, quotingPages, readResults, withFigures } from "../../bench/quotes.ts";
 
 const results = readResults();
 const read = (page: string) => readFileSync(page, "utf8");
@@ -30,7 +30,16 @@ test("the list of missed aims has a row for each, or says that there is none", (
     return withFigures("<!-- missed -->\nold\n<!-- /missed -->", { runs: {}, figures: [figure] });
   };
   assert.match(listOf(false), /^\| `a\.time` \| 2 \| at most 1 \| ms \|$/m);
-  assert.equal(listOf(true), "<!-- missed -->\n\nThe saved results meet every bound.\n\n<!-- /missed -->");
+  assert.equal(listOf(true), "<!-- missed -->\n\nAll other saved results meet their bounds.\n\n<!-- /missed -->");
+});
+
+test("a quoted figure is bold while it misses its aim, and is not listed again", () => {
+  const quoted = (text: string, met: boolean): string => {
+    const figure = { name: "a.time", value: 2, unit: "ms", bound: { kind: "at-most", value: 1 }, met } as const;
+    return withFigures(`${text}<!-- a.time -->\n<!-- missed -->\n<!-- /missed -->`, { runs: {}, figures: [figure] });
+  };
+  assert.match(quoted("9", false), /^\*\*2\*\*<!-- a\.time -->\n.*All other/s);
+  assert.match(quoted("**9**", true), /^2<!-- a\.time -->/);
 });
 
 test("a figure stands once, apart from the README's headlines", () => {
@@ -49,7 +58,7 @@ test("the README's figures, and the result columns of bench/figures.md, have no 
   const cells = [...`${tables}\n\n${ofReadme}`.matchAll(/^(?<!\n\n)\|[^|]*\|(.*)$/gm)].map(([, rest = ""]) => rest);
   assert.ok(cells.length > 50);
   assert.deepEqual(
-    [headlines, ...cells].filter((text) => /\b\d/.test(text.replace(/[\d.,]+<!-- \S+ -->/g, ""))),
+    [headlines, ...cells].filter((text) => /\b\d/.test(text.replace(quote, ""))),
     [],
   );
 });
