@@ -98,3 +98,15 @@ test("an answer that is cut off, or not awaited any more, is no answer", async (
   await assert.rejects(post(`http://127.0.0.1:${port}/cut`), /did not answer \(ECONNRESET\)/);
   await assert.rejects(post(`http://127.0.0.1:${port}/slow`, stop.signal), /did not answer \(timeout\)/);
 });
+
+test("a 401 that comes before a large body is read arrives through a proxy, and the tunnel ends then", async (t) => {
+  await useProxy(t);
+  const server = createServer(({ headers }, response) => response.writeHead(401).end(headers.connection));
+  server.keepAliveTimeout = 0;
+  const { port, sockets } = await listen(t, server);
+
+  const request = { method: "POST", body: "x".repeat(8e6), signal: new AbortController().signal };
+  const { status, text } = await callBot(`http://ops.test:${port}/mcp`, request);
+  assert.deepEqual([status, text], [401, "keep-alive"]);
+  if (!sockets[0].closed) await new Promise((resolve) => sockets[0].once("close", resolve));
+});

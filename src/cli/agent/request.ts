@@ -25,13 +25,15 @@ export async function sendRequest(url: URL, { body, headers, ...options }: HttpR
   const tunnel = await throughProxy(url, { env: process.env, signal: options.signal });
   const route = tunnel ?? { agent: isSecure(url) ? agents.tls : agents.plain };
   // Some firewalls refuse a request without a user agent.
-  const allHeaders = { "user-agent": "countersign", host: url.host, ...headers };
+  // A server that is asked to close resets the connection under a large body, and its early 401 or 413 is lost.
+  const allHeaders = { "user-agent": "countersign", connection: "keep-alive", host: url.host, ...headers };
 
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   // Through a tunnel, the connection has its TLS already.
   const protocol = tunnel === null ? url.protocol : "http:";
   const sending = request(url, { ...options, ...route, protocol, headers: allHeaders }, resolve);
   limitConnecting(sending, url);
+  if (tunnel !== null) sending.once("response", closeWhenRead);
   sending.on("error", reject).end(body);
   return promise;
 }
@@ -48,6 +50,12 @@ export async function throughProxy(
   const socket = await openTunnel(proxy, { host, port: urlPort(url), timeoutMs: connectTimeoutMs, signal });
   const servername = isIP(host) === 0 ? host : "";
   return { createConnection: () => (isSecure(url) ? connectTls({ socket, host, servername }) : socket) };
+}
+
+/** No agent keeps a tunnel for the next request. */
+function closeWhenRead(answer: IncomingMessage): void {
+  const { socket } = answer;
+  answer.once("close", () => socket.destroy());
 }
 
 /** The system would wait for minutes, and then not tell whether the request was sent. */
