@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { connect, createServer as createTcpServer } from "node:net";
+import { text as readText } from "node:stream/consumers";
 import { test } from "node:test";
 import tls from "node:tls";
 import { callBot } from "../../src/cli/agent/bot-client.ts";
@@ -109,4 +110,26 @@ test("a 401 that comes before a large body is read arrives through a proxy, and 
   const { status, text } = await callBot(`http://ops.test:${port}/mcp`, request);
   assert.deepEqual([status, text], [401, "keep-alive"]);
   if (!sockets[0].closed) await new Promise((resolve) => sockets[0].once("close", resolve));
+});
+
+test("an answer that switches the protocol is no answer", async (t) => {
+  const answer = "HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: other\r\n\r\n";
+  const { port } = await listen(
+    t,
+    createTcpServer((socket) => socket.once("data", () => socket.write(answer))),
+  );
+  await assert.rejects(post(`http://127.0.0.1:${port}/mcp`), /did not answer \(no connection\)/);
+});
+
+test("the start of an answer without a length is no answer once it is not awaited any more", async (t) => {
+  const stop = new AbortController();
+  const { port } = await listen(
+    t,
+    createTcpServer((socket) => socket.once("data", () => socket.write("HTTP/1.1 200 OK\r\n\r\n{"))),
+  );
+  const read = (answer) => {
+    stop.abort();
+    return readText(answer);
+  };
+  await assert.rejects(callBot(`http://127.0.0.1:${port}/mcp`, { signal: stop.signal }, read), /\(timeout\)/);
 });

@@ -47,7 +47,10 @@ export async function callBot(
 ): Promise<BotResponse> {
   try {
     const answer = await sendRequest(new URL(url), request);
-    return { status: answer.statusCode ?? 0, headers: answer.headers, text: await read(answer) };
+    const text = await read(answer);
+    // An answer without a length ends with its connection, also if the abort has closed that.
+    request.signal.throwIfAborted();
+    return { status: answer.statusCode ?? 0, headers: answer.headers, text };
   } catch (error) {
     const cause = error as NodeJS.ErrnoException;
     const failure = error instanceof ProxyError ? error.message : (cause.code ?? "no connection");

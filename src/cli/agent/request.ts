@@ -34,6 +34,8 @@ export async function sendRequest(url: URL, { body, headers, ...options }: HttpR
   const sending = request(url, { ...options, ...route, protocol, headers: allHeaders }, resolve);
   limitConnecting(sending, url);
   if (tunnel !== null) sending.once("response", closeWhenRead);
+  // After a 101, Node closes the request with neither an answer nor an error.
+  sending.once("close", () => reject(new Error("the connection ended without an answer")));
   sending.on("error", reject).end(body);
   return promise;
 }
