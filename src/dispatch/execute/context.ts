@@ -3,6 +3,7 @@
 import { roleForVerb } from "../../core/kube/role.ts";
 import type { Person } from "../../core/person.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import type { PlannedAccess } from "../../core/records/access.ts";
 import { helmUpgradeVerb, releaseIn } from "../../core/records/helm.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -84,19 +85,24 @@ export async function planAgain(
   const ports = reads.through(execution.portsFor(requester, action));
   const invoked = await invokeAgain(ports.clusters, action, request.invocation);
   if (isRefusal(invoked)) return invoked;
-  const plan = await preparePlan(deps, ports, {
-    action,
-    args: invoked.args,
-    invocation: invoked.invocation,
-    commandContext: {
-      ...commandContextOfRequest(request, requester),
-      approved: request.plan.changes,
-      approvedUndo: request.plan.undo,
-      approvedAccess: request.plan.access,
-      ...(request.plan.returns && { returns: request.plan.returns.request }),
-    },
-    digestKey: request.digestKey,
-  });
+  const planWith = (approvedAccess: PlannedAccess | undefined): Promise<Plan | Refusal> =>
+    preparePlan(deps, ports, {
+      action,
+      args: invoked.args,
+      invocation: invoked.invocation,
+      commandContext: {
+        ...commandContextOfRequest(request, requester),
+        approved: request.plan.changes,
+        approvedUndo: request.plan.undo,
+        approvedAccess,
+        ...(request.plan.returns && { returns: request.plan.returns.request }),
+      },
+      digestKey: request.digestKey,
+    });
+  const first = await planWith(request.plan.access);
+  // A grant keeps its approved list of gains. Another digest gets a new card, which needs today's list.
+  const isOtherGrant = !isRefusal(first) && first.access?.kind === "grant" && first.digest !== request.plan.digest;
+  const plan = isOtherGrant ? await planWith(undefined) : first;
   const bound = isRefusal(plan) ? plan : boundToDeleted(request.plan, plan);
   if (request.undoes === undefined) return bound;
   return (await execution.undoChecks.checkPlan(execution, request.undoes, { plan: bound, ports })) ?? bound;
