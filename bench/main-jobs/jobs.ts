@@ -27,18 +27,18 @@ export async function read(stage: Stage, ways: Ways, app: App): Promise<readonly
 function readsOf(app: App): Readonly<Record<ReadJob, { readonly ofBot: Read; readonly kubectl: string }>> {
   const { namespace } = app;
   const lines = logLinesOf(app);
-  const lastLogPath = logPath(mostLogLines - 1);
+  const firstAndLast = [mostLogLines - lines, mostLogLines - 1].map((index) => `${logPath(index)} `);
   return {
     status: {
-      ofBot: { verb: "status", target: namespace, says: "reports" },
+      ofBot: { verb: "status", target: namespace, says: ["reports", "pods ready"] },
       kubectl: `get pods -n ${namespace}`,
     },
     logs: {
-      ofBot: { verb: "logs", target: `${namespace}/ledger`, flags: { tail: lines }, says: lastLogPath },
+      ofBot: { verb: "logs", target: `${namespace}/ledger`, flags: { tail: lines }, says: firstAndLast },
       kubectl: `logs deployment/ledger -n ${namespace} --tail=${lines}`,
     },
     diagnose: {
-      ofBot: { verb: "diagnose", target: `${namespace}/reports`, says: "exit code" },
+      ofBot: { verb: "diagnose", target: `${namespace}/reports`, says: ["exit code"] },
       kubectl: `describe deployments,pods -n ${namespace} -l app.kubernetes.io/name=reports`,
     },
   };

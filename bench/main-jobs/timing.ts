@@ -28,8 +28,8 @@ export async function timeRead(way: Way, read: Read): Promise<number> {
   const startedAt = performance.now();
   const answer = await way.read(read);
   const tookMs = performance.now() - startedAt;
-  if (!answer.includes(read.says))
-    throw new Error(`${read.verb} did not say “${read.says}”: ${answer.slice(0, 2_000)}`);
+  const missing = read.says.find((part) => !answer.includes(part));
+  if (missing !== undefined) throw new Error(`${read.verb} did not say “${missing}”: ${answer.slice(0, 2_000)}`);
   return tookMs;
 }
 

@@ -18,8 +18,8 @@ export interface Read {
   readonly verb: string;
   readonly target: string;
   readonly flags?: Readonly<Record<string, number>>;
-  /** Must stand in the answer. */
-  readonly says: string;
+  /** Each must stand in the answer. */
+  readonly says: readonly string[];
 }
 
 export interface Change {
@@ -53,7 +53,7 @@ export async function openWays(stage: Stage): Promise<Ways> {
 }
 
 function bySlack({ slack }: Stage): Way {
-  async function send(act: () => Promise<unknown>, says: string): Promise<string> {
+  async function send(act: () => Promise<unknown>, says: readonly string[]): Promise<string> {
     const shown = () => [...slack.ephemerals(ana), ...slack.directMessages(ana), ...slack.messages("#general")];
     const earlier = new Set(shown().map(({ ts }) => ts));
     const answer = (): string =>
@@ -63,8 +63,8 @@ function bySlack({ slack }: Stage): Way {
         .join("\n");
 
     await act();
-    const find = (): string | undefined => [answer()].find((text) => text.includes(says));
-    return slack.waitUntil(find, says, answerWithinMs).catch(answer);
+    const find = (): string | undefined => [answer()].find((text) => says.every((part) => text.includes(part)));
+    return slack.waitUntil(find, says.join(), answerWithinMs).catch(answer);
   }
 
   const type = (text: string) => slack.as(ana).command("#general", "/ops", text);
@@ -77,7 +77,7 @@ function bySlack({ slack }: Stage): Way {
     read: (read) => send(() => type(lineOf(read)), read.says),
     request({ command, manifest }) {
       const text = `${command} because ${reason}`;
-      return send(() => (manifest === undefined ? type(text) : attach(text, manifest)), "r-");
+      return send(() => (manifest === undefined ? type(text) : attach(text, manifest)), ["r-"]);
     },
   };
 }
