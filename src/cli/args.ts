@@ -5,6 +5,9 @@ export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
+/** The arguments are well formed, but can't be followed in this installation. The usage would not help. */
+export class ObstacleError extends UsageError {}
+
 export interface TakenOption {
   /** The last value, so that a script can override an option by repeating it. */
   readonly value: string | undefined;

@@ -6,7 +6,7 @@ import { readBackup } from "../store/backup/read.ts";
 import { UsageError } from "./args.ts";
 import { checkBackup } from "./backup/check.ts";
 import { openBytes } from "./backup/input.ts";
-import { keysAsSecret, keysSecretName } from "./backup/keys.ts";
+import { keysAsSecret } from "./backup/keys.ts";
 import {
   deleteOldBackups,
   requireRedirection,
@@ -81,6 +81,9 @@ async function exportKeys(directory: string, file: string): Promise<number> {
     requireRedirection();
     await writeToStandardOutput([Buffer.from(secret)]);
   } else writeFileSync(file, secret, { mode: 0o600, flag: "wx", flush: true });
-  process.stderr.write(`Wrote the private keys as the Secret ${keysSecretName}. Keep it apart from the backups.\n`);
+  const target = file === "-" ? "standard output" : file;
+  process.stderr.write(
+    `Wrote the private keys to ${target}. Move the file to your secret store, apart from the backups.\n`,
+  );
   return 0;
 }

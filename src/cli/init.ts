@@ -1,6 +1,5 @@
 // `countersign init`: asks what it needs, writes the files of an installation or adds to them, and runs `doctor`.
 
-import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { loadContext } from "../app/load-context.ts";
@@ -18,15 +17,17 @@ import { runDoctor } from "./doctor.ts";
 import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
 import { askClusterUsers } from "./init/access.ts";
 import { addKinds } from "./init/add-kinds.ts";
-import { addAlerts, tokenFileName } from "./init/alerts.ts";
-import { askBackupDirectory, backupsFolderName, keysFileName, saveKeysSteps } from "./init/backups.ts";
-import { homeCluster } from "./init/cluster-setup.ts";
+import { addAlerts } from "./init/alerts.ts";
+import { askBackupDirectory, saveKeysSteps } from "./init/backups.ts";
+import { hasAdminsContext, homeCluster } from "./init/cluster-setup.ts";
 import { addCluster } from "./init/clusters.ts";
+import { ownContextHint } from "./init/credential-end.ts";
 import { addDatabase } from "./init/database.ts";
 import { addDatabaseGrants } from "./init/database-grants.ts";
 import { mapDestinations } from "./init/destinations.ts";
 import { casesFileName, type Draft, pathBesideConfig, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
+import { gitignoreFile, gitignorePath } from "./init/gitignore.ts";
 import { type Build, chooseImage, readBuild } from "./init/image.ts";
 import { addJobs, addShells } from "./init/jobs.ts";
 import { reidentifyCluster } from "./init/known-clusters.ts";
@@ -35,7 +36,6 @@ import { askInstallation } from "./init/other-bots.ts";
 import { addPermittedGroups, viewSteps, warnOfLeftOutGroups } from "./init/passed-groups.ts";
 import { addPipeline } from "./init/pipelines/add-pipeline.ts";
 import { shellWithoutSecrets } from "./init/plugin-shell.ts";
-import { podKubeconfigName } from "./init/pod-access.ts";
 import { addBaseRules, askPolicy, detectStartingPolicy } from "./init/policies.ts";
 import { Cancelled, Questions } from "./init/questions.ts";
 import { rbacFiles } from "./init/rbac-files.ts";
@@ -119,7 +119,10 @@ export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, b
     questions.refuseUnusedFlags();
     const config = loadDraftConfig(draft);
     if (!draft.isRotation) await confirmApprovable(questions, config, workspace, allowLockout);
-    const changed = await writeFiles(questions, outputFiles(draft, config), overwrite === true);
+    const written = await writeFiles(questions, outputFiles(draft, config), overwrite === true);
+    if (written.length > 0) questions.say(`Wrote ${written.join(", ")}.`);
+    // The bot does not read .gitignore, so no step follows from it.
+    const changed = written.filter((path) => path !== gitignorePath(draft));
     // A release's version is not stored in any file, so its Helm command is always needed.
     const hasSteps =
       draft.manualSteps.length > 0 || draft.isRotation || (draft.values !== null && build.release !== null);
@@ -130,7 +133,6 @@ export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, b
       questions.print([upToDateText({ draft, config, changed, build }), ...draft.pipelineSteps].join("\n"));
       return 0;
     }
-    if (changed.length > 0) questions.say(`Wrote ${changed.join(", ")}.`);
     await afterWriting?.();
     return await finish(questions, { draft, config, changed, build }, { ...env, ...Object.fromEntries(draft.secrets) });
   } catch (error) {
@@ -288,22 +290,10 @@ function loadDraftConfig({ config: { text, file } }: Draft): Config {
 function outputFiles(draft: Draft, config: Config): readonly OutputFile[] {
   const { cases, values, podKubeconfig, secrets } = draft;
   const envFile = envFileBeside(draft.config.file);
-  const gitignore = pathBesideConfig(draft, ".gitignore");
-  const ignored = [
-    envFileName,
-    podKubeconfigName,
-    tokenFileName,
-    keysFileName,
-    ".countersign/",
-    "countersign-checkpoints/",
-    `${backupsFolderName}/`,
-  ];
-  if (secrets.size > 0 && readText(gitignore)?.includes(envFileName) === false)
-    draft.manualSteps.push(`Keep the secrets out of Git. Add to ${gitignore}: ${ignored.join(" ")}`);
   const envText = withVariables(readText(envFile) ?? "", secrets);
   if (secrets.size > 0 || draft.isRotation) refuseLostSecrets(draft, envText);
   const envFiles = secrets.size > 0 ? [{ file: envFile, text: envText, isSecret: true }] : [];
-  if (draft.isRotation) return envFiles;
+  if (draft.isRotation) return [...envFiles, gitignoreFile(draft)];
   const yamlFiles = [
     draft.config,
     ...(listAt(cases.json, "cases").length > 0 ? [cases] : []),
@@ -315,7 +305,7 @@ function outputFiles(draft: Draft, config: Config): readonly OutputFile[] {
     ...[...draft.otherFiles].map(([file, text]) => ({ file, text })),
     ...(podKubeconfig ? [{ file: podKubeconfig.file, text: podKubeconfig.text, isSecret: true }] : []),
     ...envFiles,
-    ...(existsSync(gitignore) || !draft.config.isNew ? [] : [{ file: gitignore, text: `${ignored.join("\n")}\n` }]),
+    gitignoreFile(draft),
   ];
 }
 
@@ -340,7 +330,7 @@ async function finish(questions: Questions, written: InitResult, env: NodeJS.Pro
   if (isLocal && questions.isInteractive && rbac.length > 0 && !draft.addsSignIn) {
     questions.print(`\n${rbac.join("\n")}\n`);
     const isApplied = await questions
-      .confirm("Is it applied? Then doctor checks the rights too.", true)
+      .confirm("Run that in a second terminal. Is it applied? Then doctor checks the rights too.", true)
       .catch(() => false);
     if (isApplied) rbac = [];
   }
@@ -354,7 +344,11 @@ async function finish(questions: Questions, written: InitResult, env: NodeJS.Pro
   const isJustChanged = !draft.config.isNew && written.changed.includes(file);
   const { failed } = await runDoctor({ file, env, write, skip, uses: "file", isQuiet: true, isJustChanged });
   const doctorCommand = formatCliCommand("doctor", draft.config.file, env);
-  const fix = failed === 0 ? [] : [`Fix what doctor found. To check again:\n  ${doctorCommand}`];
+  const failsAdmin = !skip.includes("clusters") && config.clusters.some(({ name }) => hasAdminsContext(draft, name));
+  const advice = failsAdmin
+    ? `Doctor fails the admin's context, which is enough only to try the bot. ${ownContextHint}\n  Fix any other failure now.`
+    : "Fix what doctor found.";
+  const fix = failed === 0 ? [] : [`${advice} To check again:\n  ${doctorCommand}`];
   const [start, first] = [startSteps(written, env), firstCommand(written)];
   const login = `From then on everybody must sign in once, in Slack: ${config.command} login`;
   const steps = draft.addsSignIn

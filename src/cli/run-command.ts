@@ -4,7 +4,7 @@ import { parseArgs } from "node:util";
 import { setOwnPod } from "../core/files/accept-command.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { findOwnPod } from "./accept/own-pod.ts";
-import { isUsageError } from "./args.ts";
+import { isUsageError, ObstacleError } from "./args.ts";
 import type { CliCommand } from "./commands.ts";
 import { envFileBeside, loadEnvFile } from "./env-file.ts";
 import { loadChunks } from "./load-chunks.ts";
@@ -56,7 +56,7 @@ const flushTimeoutMs = 1_000;
 function reportError(command: CliCommand, error: unknown): number {
   const isUsage = isUsageError(error);
   const hint = isUsage ? `Usage: ${command.usage}` : "To find the cause: countersign doctor";
-  printError(command, errorMessage(error), hint);
+  printError(command, errorMessage(error), error instanceof ObstacleError ? "Nothing was changed." : hint);
   return isUsage ? 2 : 1;
 }
 

@@ -176,15 +176,33 @@ test("in staging, Secrets and namespaces still need approval, and a later delete
 test("Secrets stay closed before Kubernetes 1.30, and where the policy would limit an admin", async (t) => {
   for (const [options, flags, why] of [
     [{ version: "v1.29.9" }, inCluster, /That needs Kubernetes 1\.30/],
-    [{}, [...onMachine, "--context", "admin", "--approvers", "ben,chloe,finn"], /would also limit the admin/],
+    [
+      {},
+      [...onMachine, "--context", "admin", "--approvers", "ben,chloe,finn"],
+      /would also limit the user admin.*#a-context-for-the-bot-without-a-cloud.*begin anew/s,
+    ],
   ] as const) {
     const env = await startInitEnv(t, options);
     assert.match((await env.init([...flags, "--jobs", "apply"])).out, why);
     assert.doesNotMatch(env.read("rbac-production.yaml"), /^kind: Validating|resources: \[secrets/m);
     await assertDecisions(env, [["apply", "shop/secret", "deny"]]);
     assert.deepEqual(rightsOn(env, options.version ? "countersign" : "admin", "namespaces"), ["* create"]);
-    assert.match((await env.init(["--add", "kind", "secret", "--overwrite"])).err, why);
+    const { code, err } = await env.init(["--add", "kind", "secret", "--overwrite"]);
+    assert.equal(code, 2);
+    assert.match(err, why);
+    assert.doesNotMatch(err, /Usage:/);
   }
+});
+
+test("after a trial with an admin's context, a new folder and the bot's own context open Secrets", async (t) => {
+  const { init, path, read, kubeconfig, slack, slackTokens } = await startInitEnv(t);
+  const flags = [...onMachine, "--approvers", "ben,chloe,finn", "--jobs", "apply"];
+  await init([...flags, "--context", "admin"]);
+
+  const anew = ["init", "--no-input", "--kubeconfig", kubeconfig, "--config", path("new/countersign.yaml"), ...flags];
+  const { code, out, err } = await runCli(anew, { SLACK_API_URL: slack.apiUrl, ...slackTokens });
+  assert.equal(code, 0, out + err);
+  assert.match(read("new/rbac-production.yaml"), /resources: \[secrets/);
 });
 
 test("init --add kind", async (t) => {

@@ -7,7 +7,7 @@ import { fingerprintOf } from "../../store/key-fingerprint.ts";
 import { formerRequestsKeys, readKey } from "../../store/keys.ts";
 import type { CheckedBackup } from "./check.ts";
 
-export const keysSecretName = "countersign-keys";
+const keysSecretName = "countersign-keys";
 export const savedKeyFiles: readonly string[] = [...keyNames, "audit.vkey"];
 
 /** Formats the keys as the chart's `keys.secret` mounts them. The image has no tar, so kubectl cp can't fetch the files. */

@@ -33,8 +33,8 @@ export async function askClusterUsers({ questions, draft }: InitContext, workspa
   const people = await workspace.people();
   const answer = await questions.text({
     flag,
-    message: `Who${hasUsers ? " else" : ""} may get access, as which user of the cluster? PERSON=USER with commas, USER as in kubectl auth whoami; or none`,
-    ...(hasUsers && { initial: "none" }),
+    message: `Who${hasUsers ? " else" : ""} may get access, as which user of the cluster? Only grants need this: none skips it. PERSON=USER with commas, USER as in kubectl auth whoami`,
+    ...((hasUsers || questions.isInteractive) && { initial: "none" }),
     check: (text) => checkUsers(text, people),
   });
   const users = parseUsers(answer, people);

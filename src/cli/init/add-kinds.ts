@@ -5,7 +5,7 @@ import type { Config } from "../../core/config/config.ts";
 import { at } from "../../core/json/json.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { visible } from "../../core/text/visible.ts";
-import { UsageError } from "../args.ts";
+import { ObstacleError, UsageError } from "../args.ts";
 import { splitWords } from "./answers.ts";
 import { protectedNamespacesOf } from "./app-namespaces.ts";
 import { addPrivilegesRule, askClusters, jobScope } from "./jobs.ts";
@@ -32,7 +32,7 @@ export async function addKinds(run: InitContext, config: Config): Promise<void> 
 
     const obstacle = addAdmissionPolicy(run, cluster);
     if (obstacle !== null && kinds.some(({ resource }) => resource === "secrets"))
-      throw new UsageError(`Secrets stay closed in ${cluster}, since it has no admission policy. ${obstacle}`);
+      throw new ObstacleError(`Secrets stay closed in ${cluster}, since it has no admission policy. ${obstacle}`);
 
     if (draft.config.find(rulesPath, `${cluster}-apply`) === null) assertOwnRulesAllow(config, cluster, kinds);
     else addRules(run, cluster, { kinds, namespaces });

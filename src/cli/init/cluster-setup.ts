@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
+import { botUserName } from "../../kubernetes/grants/removers.ts";
 import { shellWord } from "../output.ts";
 import { initMarker, rbacFileName } from "../rbac/saved.ts";
 import { type ClusterSetup, type Draft, pathBesideConfig, readText } from "./draft.ts";
@@ -47,6 +48,13 @@ export const homeSurvey = (draft: Draft): Survey | undefined =>
 export function clusterSurvey({ knownClusters }: Draft, cluster: string): Survey | undefined {
   const known = knownClusters.get(cluster);
   return known?.admin?.survey ?? known?.survey;
+}
+
+/** Whether the bot is the same user as the cluster's admin. false if the cluster did not answer in this run. */
+export function hasAdminsContext(draft: Draft, cluster: string): boolean {
+  const survey = clusterSurvey(draft, cluster);
+  const bot = clusterSetup(draft, cluster)?.bot;
+  return bot !== undefined && survey?.isAdmin === true && survey.user === botUserName(bot);
 }
 
 /** Returns the bot's namespace, or a placeholder if it is unknown. A guess could replace another bot's Secret. */

@@ -7,7 +7,7 @@ import { kubeconfigEntries, userTokenFile, withFilesInline } from "./kubeconfig-
 import type { InitContext } from "./run.ts";
 
 export const ownContextHint =
-  "To give the bot a context that lasts, see docs/operate/cluster-credentials.md#a-context-for-the-bot-without-a-cloud.";
+  "To give the bot a lasting context of its own, see docs/operate/cluster-credentials.md#a-context-for-the-bot-without-a-cloud.";
 
 export function warnOfExpiry({ questions, draft, kubeconfig }: InitContext, context: KubeContext): void {
   const { user } = kubeconfigEntries(context, kubeconfig);

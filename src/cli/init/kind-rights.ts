@@ -11,12 +11,12 @@ import {
   isInOneNamespace,
   parseAddedKind,
 } from "../../kubernetes/added-kinds.ts";
-import { botUserName } from "../../kubernetes/grants/removers.ts";
 import { hasAdmissionPolicies } from "../../kubernetes/server-version.ts";
 import type { RbacOptions } from "../rbac/options.ts";
 import { readSavedRbac } from "../rbac/saved.ts";
 import { appNamespaces } from "./app-namespaces.ts";
-import { clusterRbacFile, clusterSetup, clusterSurvey } from "./cluster-setup.ts";
+import { clusterRbacFile, clusterSurvey, hasAdminsContext } from "./cluster-setup.ts";
+import { ownContextHint } from "./credential-end.ts";
 import { type Draft, installationOf, type RbacAdditions } from "./draft.ts";
 import type { OpenedKind } from "./kind-rules.ts";
 import type { InitContext } from "./run.ts";
@@ -36,12 +36,13 @@ export function addAdmissionPolicy({ questions, draft }: InitContext, cluster: s
   if (admissionPolicy === false) return `It was turned off. To turn it on: ${turnOn}`;
 
   const survey = clusterSurvey(draft, cluster);
-  const bot = clusterSetup(draft, cluster)?.bot;
   if (survey === undefined)
     return `init can't read the cluster's version. From Kubernetes 1.30 on, first run: ${turnOn}`;
   if (!hasAdmissionPolicies(survey.version)) return "That needs Kubernetes 1.30.";
-  if (bot !== undefined && survey.isAdmin && survey.user === botUserName(bot))
-    return `It would also limit the admin ${survey.user}, whose context the bot has.`;
+  if (hasAdminsContext(draft, cluster)) {
+    const startOver = "Then begin anew with that context: docs/start/install.md#on-this-machine.";
+    return `The policy would also limit the user ${survey.user}, an admin whose context the bot has.\n${ownContextHint}\n${startOver}`;
+  }
 
   addToRbac(draft, cluster, { admissionPolicy: true });
   questions.say(

@@ -79,7 +79,9 @@ test("--keys writes a Secret with the four files, and overwrites nothing", async
   const here = installation(t);
   await here.live(1);
   const file = join(here.directory, "keys.json");
-  assert.equal(await here.ok("backup", "--keys", file), "");
+  const { code, out, err } = await here.run("backup", "--keys", file);
+  assert.deepEqual([code, out], [0, ""]);
+  assert.equal(err, `Wrote the private keys to ${file}. Move the file to your secret store, apart from the backups.\n`);
   assert.equal(statSync(file).mode & 0o777, 0o600);
   const keys = join(here.data, "keys");
   assert.deepEqual(JSON.parse(readFileSync(file, "utf8")), {
