@@ -1,7 +1,7 @@
 // Tests that Git ignores the secrets, keys, store and backups of an installation, and lets Git judge.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { copyFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { onMachine, startInitEnv } from "./init-env.ts";
 
@@ -27,9 +27,7 @@ function assertIgnored(cwd: string): void {
 test("a first init adds to a .gitignore that names only some of the files", async (t) => {
   const { init, path, read, directory } = await startInitEnv(t);
   writeFileSync(path(".gitignore"), "# countersign-keys.json\r\ncountersign.env\r\nours");
-  assert.match((await init(first)).err, /This would change .*\.gitignore/);
-
-  await init([...first, "--overwrite"]);
+  assert.match((await init(first)).out, /Wrote .*\.gitignore/);
   assertIgnored(directory);
   assert.match(
     read(".gitignore"),
@@ -53,10 +51,11 @@ test("a later init writes or completes the .gitignore, which needs no restart", 
 });
 
 test("this repository's .gitignore has all that init would add", async (t) => {
-  const { init, path, directory } = await startInitEnv(t);
+  const { init, path, read, directory } = await startInitEnv(t);
   copyFileSync(".gitignore", path(".gitignore"));
   assertIgnored(directory);
 
   const { code, out, err } = await init(first);
   assert.equal(code, 0, out + err);
+  assert.equal(read(".gitignore"), readFileSync(".gitignore", "utf8"));
 });

@@ -13,6 +13,8 @@ export interface OutputFile {
   readonly text: string;
   /** Only its owner may read it, and its text is never shown. */
   readonly isSecret?: boolean;
+  /** Harmless lines are added to it, so nobody is asked. */
+  readonly onlyGrows?: true;
 }
 
 const maxDiffLines = 40;
@@ -26,7 +28,7 @@ export async function writeFiles(
   const changed = files
     .map((file) => ({ ...file, before: readText(file.file) }))
     .filter(({ text, before }) => text !== before);
-  const existing = changed.filter(({ before }) => before !== null);
+  const existing = changed.filter(({ before, onlyGrows }) => before !== null && onlyGrows !== true);
   if (existing.length > 0 && !mayOverwrite) {
     for (const { file, text, before, isSecret } of existing)
       questions.print(isSecret === true ? `${file}: its secrets change.` : formatDiff(file, before ?? "", text));

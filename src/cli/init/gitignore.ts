@@ -28,5 +28,5 @@ export function gitignoreFile(draft: Draft): OutputFile {
   if (missing.length === 0) return { file, text: before };
 
   const separator = before === "" || before.endsWith("\n") ? "" : "\n";
-  return { file, text: `${before}${separator}${missing.join("\n")}\n` };
+  return { file, text: `${before}${separator}${missing.join("\n")}\n`, onlyGrows: true };
 }
