@@ -67,7 +67,7 @@ async function handleLine(commandDeps: CommandDeps, input: CommandInput, parsed:
   );
   const { deps } = commandDeps;
   const { userId } = input.origin.account;
-  const reply = await withSignInHint(deps, userId, await withMeantNamespace(deps, userId, answered));
+  const reply = await withSignInHint(deps, userId, await withMeantNamespace(deps, { userId, parsed }, answered));
   if (reply.kind !== "refusal") return reply;
   const hinted = isRefusal(parsed) ? reply.refusal : withSetupHint(deps, parsed.action, reply.refusal);
   const why = (await explainRefusedGroups(deps, userId, hinted)) ?? hinted;

@@ -59,7 +59,7 @@ test("finished pods are not red, and each is named once", async () => {
   for (const name of ["done-a", "done-b", "done-c", "done-d"]) putPod(name, "Succeeded");
   const answer = await dryRun("delete pods -l batch=Succeeded -n shop");
 
-  assert.match(answer, /4 pods are deleted\. They have finished/);
+  assert.match(answer, /This deletes 4 pods\. They have finished/);
   assert.doesNotMatch(answer, red);
   assert.equal(answer.match(/done-d(?! \(uid)/g)?.length, 1);
 });

@@ -25,7 +25,7 @@ const request = async (text: string) => cardOf(testEnv, requestIn(await say(text
 test("Guarantee (approvals): A selector deletes only the objects that it selected for the approvers", async () => {
   for (const name of ["one", "two"]) put(name, { labels: { old: "yes" } });
   const card = await request("kubectl delete sa -l old=yes -n shop");
-  assert.match(messageText(card), /Delete 2 serviceaccounts in shop.*2 serviceaccounts are deleted.*\/one.*\/two/s);
+  assert.match(messageText(card), /Delete 2 serviceaccounts in shop.*This deletes 2 serviceaccounts.*\/one.*\/two/s);
   put("late", { labels: { old: "yes" } });
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /done and verified/);

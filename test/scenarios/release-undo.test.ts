@@ -57,6 +57,10 @@ test("the id of another kind of request leads to its card", async () => {
   assert.match(await type(`undo ${id}`), /Only an apply or a write of SQL .*its card has the button.*\/ops help undo/s);
 });
 
+test("an unknown id is not taken for a Rollout, although the person may undo those", async () => {
+  assert.match(await type("undo r-bv6vv1q"), /finds no request r-bv6vv1q/);
+});
+
 test("an older undo names the later requests and fields, and keeps the fields that its request did not write", async () => {
   const first = await release([workload("bar")]);
   const second = await release([workload("bar", nextImage, { env: [{ name: "NEW", value: "1" }] })]);

@@ -1,9 +1,10 @@
 // Summarises a plan with many objects by operation and kind. The attached diff has each object.
 
-import { isEviction, kindTitle } from "../../core/kube/kube.ts";
+import { isEviction, type Kind, kindTitle } from "../../core/kube/kube.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { secretCertainty } from "../../core/secrets/secret-names.ts";
+import { plural } from "../../core/text/plural.ts";
 import { operationLabel } from "../format.ts";
 import { displayedObject } from "../hidden-change.ts";
 
@@ -24,17 +25,25 @@ export function groupedCode(objects: readonly PreviewedChange[]): Piece {
       objects.filter((change) => change.operation === operation),
       (change) => `${operationLabel(change)} ${kindTitle(change.object.kind)}`,
     );
-    return [...groups].map(
-      ([label, changes]) =>
-        `${label.replace(/^. \w+/, `$& ${changes.length}`)}${afterKind(label)}: ${formatNames(changes)}`,
-    );
+    return [...groups.values()].flatMap((changes) => {
+      const [first] = changes;
+      if (first === undefined) return [];
+      return `${operationLabel(first)} ${countKind(changes.length, first.object.kind)}: ${formatNames(changes)}`;
+    });
   });
   return { kind: "code", text: lines.join("\n") };
 }
 
-/** A name right after “Secret:” would be taken for a secret's value, and redacted. */
-const afterKind = (label: string): string =>
-  secretCertainty(label.split(" ").at(-1) ?? "") === "never" ? "" : " objects";
+function countKind(count: number, kind: Kind): string {
+  const noun = plural(count, kind.kind);
+  // The plural of some kinds, such as Endpoints, follows no rule.
+  const isRegular = count === 1 || noun.toLowerCase() === kind.resource;
+  // A name right after “Secret:” would be taken for a secret's value, and redacted.
+  const keepsNames = secretCertainty(kind.kind) === "never" && secretCertainty(noun) === "never";
+  return isRegular && keepsNames
+    ? `${count} ${kindTitle({ ...kind, kind: noun })}`
+    : `${count} ${kindTitle(kind)} ${plural(count, "object")}`;
+}
 
 function formatNames(changes: readonly PreviewedChange[]): string {
   // The approver of a drain decides about its pods, so more of them are named.

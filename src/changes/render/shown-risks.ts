@@ -24,7 +24,7 @@ export const shownRisks = memoizeWeak((plan: Plan): readonly RiskFact[] => {
 
     const objects = [...new Set(group.flatMap(({ object }) => deleted.get(object) ?? []))];
     if (objects.length === 1) return group;
-    return { ...first, object: "", says: `${countObjects(objects)} are deleted. ${first.ofSeveral ?? ""}`.trim() };
+    return { ...first, object: "", says: `This deletes ${countObjects(objects)}. ${first.ofSeveral ?? ""}`.trim() };
   });
 });
 

@@ -44,6 +44,14 @@ interface Facts {
 
 const commonKind = "deployments";
 
+const undoOfRequestNote: Part = {
+  kind: "text",
+  icon: "info",
+  text: sentence(
+    "This answer is about Argo Rollouts. `/ops undo REQUEST` follows the rules for apply or sql. To check one, add --dry-run.",
+  ),
+};
+
 export const canI = defineRead({
   name: "can-i",
   asksAboutVerb: true,
@@ -190,6 +198,7 @@ export const canI = defineRead({
             } as const,
           ]
         : []),
+      ...(verb === "undo" && decision.kind === "deny" ? [undoOfRequestNote] : []),
       ...(opens === null ? [] : [{ kind: "text", icon: "wait", text: [opens] } as const]),
       // The first line of the other decisions repeats the answer.
       ...(decision.kind === "approvals" ? [{ kind: "text", text: lines.slice(0, 1) } as const] : []),

@@ -112,7 +112,7 @@ export interface RiskFact {
   readonly binds?: string;
   /** Full name of the object that it is about, or "". */
   readonly object: string;
-  /** For `deletion`: what follows “3 pods are deleted.” where several objects share one line. */
+  /** For `deletion`: what follows “This deletes 3 pods.” where several objects share one line. */
   readonly ofSeveral?: string;
   /** The risk existed before this change. Absent: the change brings it, or nothing can be compared. */
   readonly isKnown?: boolean;

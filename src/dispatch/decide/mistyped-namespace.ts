@@ -4,10 +4,16 @@ import type { Reply } from "../../core/ports/surface.ts";
 import { detailOf, hintOf, isRefusal, type Refusal, refuse, withHint, withWrongValue } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Deps } from "../deps.ts";
+import type { Parsed } from "../resolve/parsed.ts";
 import { mayShow } from "./may-read.ts";
 
+interface Sent {
+  readonly userId: string;
+  readonly parsed: Parsed | Refusal;
+}
+
 /** Only a person who may list namespaces learns that one does not exist. Anybody gets the similar names that they may see. */
-export async function withMeantNamespace(deps: Deps, userId: string, reply: Reply): Promise<Reply> {
+export async function withMeantNamespace(deps: Deps, { userId, parsed }: Sent, reply: Reply): Promise<Reply> {
   if (reply.kind !== "refusal") return reply;
   const { refusal } = reply;
   const place = detailOf(refusal, "missing-namespace") ?? findForbiddenNamespace(refusal);
@@ -27,12 +33,18 @@ export async function withMeantNamespace(deps: Deps, userId: string, reply: Repl
   if (mayList !== true)
     return question === null ? reply : { ...reply, refusal: withHint([question, hintOf(refusal)], refusal) };
 
+  const creation = appliesFile(parsed) ? "To create it, add a Namespace object to the file." : "";
   const missing = refuse(
     "no-such-namespace",
     `There is no namespace “${namespace}” in ${cluster}.`,
-    question ?? `List them: \`/ops get namespaces --cluster ${cluster}\``,
+    question === null ? [creation, `List them: \`/ops get namespaces --cluster ${cluster}\``] : [question, creation],
   );
   return { ...reply, refusal: withWrongValue(namespace, missing) };
+}
+
+function appliesFile(parsed: Parsed | Refusal): boolean {
+  if (isRefusal(parsed) || parsed.action.name !== "apply") return false;
+  return parsed.typed.undo === undefined && parsed.typed.continue === undefined;
 }
 
 function findForbiddenNamespace(refusal: Refusal): { readonly cluster: string; readonly namespace: string } | null {

@@ -4,12 +4,13 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { buildCommandContext } from "../command-context.ts";
 import { checkEverAllowed } from "../decide/ever-allowed.ts";
+import { explainDeniedUndo } from "../decide/undo-by-id.ts";
 import type { CommandDeps } from "../handling.ts";
 import { withNamesInFreeText } from "../mention-names.ts";
 import { findHidden } from "../privacy/commands.ts";
 import { privateRefusal } from "../privacy/messages.ts";
 import { refusal } from "../refused.ts";
-import { type Answered, answered, findOtherReading, refuseSent, rereadOrRefuse, type SentCommand } from "./stage.ts";
+import { type Answered, answered, findOtherReading, refuseSent, type SentCommand } from "./stage.ts";
 
 export interface Admitted {
   readonly kind: "admitted";
@@ -29,7 +30,10 @@ export async function admit(commandDeps: CommandDeps, sent: SentCommand): Promis
   if (isRefusal(channel)) return answered(await refuseSent(commandDeps, sent, channel));
 
   const neverAllowed = checkVerb(deps, sent);
-  if (neverAllowed !== null) return answered(await rereadOrRefuse(commandDeps, sent, neverAllowed));
+  if (neverAllowed !== null) {
+    const meant = await findOtherReading(commandDeps, sent, neverAllowed.code);
+    return answered(meant ?? (await refuseSent(commandDeps, sent, await explainDeniedUndo(deps, sent, neverAllowed))));
+  }
 
   const badReason = await deps.language.checkReason(deps, parsed, { input, person });
   if (badReason !== null) return answered(refusal(badReason));

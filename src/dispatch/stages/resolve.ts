@@ -4,6 +4,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { mayShow } from "../decide/may-read.ts";
+import { checkRequestToUndo } from "../decide/undo-by-id.ts";
 import type { Deps } from "../deps.ts";
 import type { CommandDeps, ResolvedCommand } from "../handling.ts";
 import { firstResult } from "../hooks.ts";
@@ -72,6 +73,9 @@ function invoke(
 }
 
 async function answerUnresolved(commandDeps: CommandDeps, asSent: Resolved["asSent"], why: Refusal): Promise<Reply> {
+  const noRequest = why.code.startsWith("no-such-") ? await checkRequestToUndo(commandDeps.deps, asSent) : null;
+  if (noRequest !== null) return refuseSent(commandDeps, asSent, noRequest);
+
   const meant = await findOtherReading(commandDeps, asSent, why.code);
   if (meant !== null) return meant;
 

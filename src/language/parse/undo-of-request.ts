@@ -7,6 +7,7 @@ import type { Request } from "../../core/records/request.ts";
 import { sqlVerb } from "../../core/records/sql.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { findSqlWrite } from "../../core/sql/write.ts";
+import { findRequestToUndo } from "../../dispatch/decide/undo-by-id.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { Parsed } from "../../dispatch/resolve/parsed.ts";
 
@@ -14,7 +15,7 @@ const undoOfRequest = /\b(?:undo|rollback)\s+`?(r-\w+)`?(?=\s|$)/i;
 
 /** Returns null if the line names no request that is known here. */
 export async function spellUndo(
-  { store }: Pick<Deps, "store">,
+  deps: Pick<Deps, "store">,
   { text, origin }: CommandInput,
   parsed: Parsed,
 ): Promise<string | Refusal | null> {
@@ -22,10 +23,8 @@ export async function spellUndo(
   const id = typed !== undefined && typed === parsed.typed.target ? parseRequestId(typed) : null;
   if (id === null) return null;
 
-  const request = await store.requests.get(id);
-  const privateTo = (await store.incidents.privateIncidentsFor([id])).get(id);
-  const isVisible = privateTo === undefined || privateTo === (await store.incidents.inChannel(origin.channelId))?.id;
-  if (request === null || !isVisible) return null;
+  const request = await findRequestToUndo(deps, id, origin.channelId);
+  if (request === null) return null;
 
   const command = findUndoCommand(request);
   if (command !== null) return text.replace(undoOfRequest, command);
