@@ -9,6 +9,7 @@ import { cardSaying } from "../support/undo-if-worse.ts";
 
 const config = (text: string): string =>
   oneApproval(text)
+    .replace(`${dev}, `, "")
     .replace("actions: change\n", "actions: change\n        groups: engineers\n")
     .replaceAll("actions: change", "verbs: [apply, delete]");
 const testEnv = await startTestEnv({ after }, { config });
