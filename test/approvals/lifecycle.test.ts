@@ -206,7 +206,7 @@ describe("drift", () => {
       told?.recipients.map((person) => person.name),
       ["ann", "ben"],
     );
-    assert.match(told?.message ?? "", /- a\n\+ b/);
+    assert.deepEqual(told?.changed, ["- a", "+ b"]);
     assert.equal(codeOf(step(request, ballot(request, ann), context())), "request-not-posted");
   });
 

@@ -186,6 +186,8 @@ test("Guarantee (approvals): A changed named query runs neither for a waiting re
   await approve(testEnv, ben, waiting);
   const again = await nextCard(testEnv, waiting);
   assert.match(messageText(again), /'lost'/);
+  const told = await slack.waitForMessage(({ text }) => text.startsWith(`The plan of ${idOf(waiting)} changed`));
+  assert.match(messageText(told), /orders text: UPDATE orders SET status = 'lost' WHERE id = \$1;\\nINSERT/);
   await changeConfig("hold-order", "keep-order");
   await approve(testEnv, ben, again);
   assert.match(

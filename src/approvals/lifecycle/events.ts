@@ -232,7 +232,13 @@ export type Effect =
   /** The card is rendered again from the stored request. */
   | { readonly kind: "card" }
   | ({ readonly kind: "ask" } & Escalation)
-  | { readonly kind: "tell"; readonly recipients: readonly PersonRef[]; readonly message: string }
+  | {
+      readonly kind: "tell";
+      readonly recipients: readonly PersonRef[];
+      readonly message: string;
+      /** The lines of the plan that changed. They hold other people's text, so they are no part of the sentence. */
+      readonly changed?: readonly string[];
+    }
   | ({ readonly kind: "news" } & RequesterNews)
   | { readonly kind: "free-locks" };
 

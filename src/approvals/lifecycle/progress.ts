@@ -1,6 +1,7 @@
 // Lifecycle steps for a request that is replanned, expires or is superseded.
 
 import { kindOfPlan } from "../../changes/kinds/index.ts";
+import type { PersonRef } from "../../core/person.ts";
 import { isBetweenWrites, withWrittenObjects } from "../../core/records/applied-progress.ts";
 import { effectChanges } from "../../core/records/plan.ts";
 import { activeVotes, type Request, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
@@ -67,7 +68,11 @@ export function onReplanned(
       details: { before: request.plan.digest, lines: event.changed },
     }),
     ...voidedEffects(next, voided, "the plan changed"),
-    { kind: "tell", recipients: voided.map((vote) => vote.voter), message: formatPlanChanged(request, event.changed) },
+    notifyVoters(
+      request,
+      voided.map((vote) => vote.voter),
+      event.changed,
+    ),
     ...(narrowed === undefined
       ? tellRequester(request, { about: "plan", changed: event.changed })
       : [notifyNarrowed(request, event.plan.title, narrowed.by.name)]),
@@ -217,7 +222,7 @@ function notifyNarrowed(request: Request, title: string, by: string): Effect {
   };
 }
 
-function formatPlanChanged(request: Request, changed: readonly string[]): string {
-  const lines = changed.length === 0 ? "" : `:\n${changed.join("\n")}`;
-  return `The plan of ${request.id} changed, so your vote no longer counts. Please vote again on its new card${lines}`;
+function notifyVoters(request: Request, recipients: readonly PersonRef[], changed: readonly string[]): Effect {
+  const message = `The plan of ${request.id} changed, so your vote no longer counts. Please vote again on its new card.`;
+  return { kind: "tell", recipients, message, changed };
 }

@@ -4,7 +4,7 @@ import type { Effect, RequesterNews } from "../../approvals/lifecycle/events.ts"
 import { type IsMatched, matchedRiskFilter } from "../../approvals/policy/matched-risks.ts";
 import { voteButtons } from "../../changes/render/review.ts";
 import type { Json } from "../../core/json/json.ts";
-import { message, person } from "../../core/messages/message.ts";
+import { message, type Part, person } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import { isPartlyWritten } from "../../core/records/applied-progress.ts";
@@ -43,7 +43,7 @@ export function requestMessages(
     case "audit":
       return effect.event.code === "vote.cast" ? noteMessages(request) : [];
     case "tell":
-      return effect.recipients.map(({ userId }) => threadNotification(request, userId, effect.message));
+      return effect.recipients.map(({ userId }) => threadNotification(request, userId, effect));
     case "news":
       return newsMessages(request, effect);
     case "ask": {
@@ -205,8 +205,13 @@ function newsMessages(request: Request, news: RequesterNews): readonly OutboxMes
 }
 
 /** Mentions the person in the card's thread, so that they are notified and the message stays with the request. */
-function threadNotification(request: Request, userId: string, text: string): OutboxMessage {
-  const parts = [{ kind: "text", icon: "info", text: [person(userId), " ", ...sentence(text)] }] as const;
+function threadNotification(
+  request: Request,
+  userId: string,
+  { message: text, changed = [] }: Extract<Effect, { kind: "tell" }>,
+): OutboxMessage {
+  const parts: Part[] = [{ kind: "text", icon: "info", text: [person(userId), " ", ...sentence(text)] }];
+  if (changed.length > 0) parts.push({ kind: "code", text: changed.join("\n") });
   return inThread(request, `tell:${request.id}:${request.revision}:${userId}`, message(text, parts));
 }
 
