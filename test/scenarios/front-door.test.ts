@@ -71,7 +71,7 @@ for (const [name, on] of Object.entries({ "the demo": demo, "the defaults of ini
     for (const example of examples) {
       const answer = await one.say(`ana: ${example.replace("@PERSON", `<@${ben}>`)}`);
       // The news that the last example was cancelled can come with this answer.
-      assert.doesNotMatch(answer, /⛔(?!.*Cancelled by ana)|Did you mean/, example);
+      assert.doesNotMatch(answer, /⛔(?!.*\n?Cancelled by ana)|Did you mean/, example);
       if (/^(?:status|apply)/.test(example)) continue;
       assert.match(await one.say(`ana: cancel ${requestIn(answer)}`), /cancelled/i, example);
     }
