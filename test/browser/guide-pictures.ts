@@ -31,6 +31,8 @@ async function openDemo(page: Page, demo: SignedInDemo): Promise<Photograph> {
   await slack.open(demo.pageUrl, "ana");
   await slack.closeGreeting();
   return async (name, person, message) => {
+    // A form's answer stays open, and covers the page.
+    if (message !== null && (await slack.modal.isVisible())) await slack.closeModal();
     await slack.be(person as PersonName);
     if (message === null) savePicture(pictureFile(name), await slack.modal.screenshot({ animations: "disabled" }));
     else {
