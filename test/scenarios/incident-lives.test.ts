@@ -108,7 +108,10 @@ async function readViews(life: Life): Promise<{ readonly stored: Stored; readonl
   const before = await readStore(life);
 
   const brief = await read("incident brief inc-1 --about state,tried,waiting");
-  const timeline = await read("incident timeline inc-1 | grep .");
+  const firstRows = await read("incident timeline inc-1 | grep .");
+  // An answer shows twenty rows.
+  const [, more] = /And (\d+) more\./.exec(firstRows) ?? [];
+  const timeline = more === undefined ? firstRows : firstRows + (await read(`incident timeline inc-1 | tail -${more}`));
   await read("incident report inc-1");
   await testEnv.idle();
   const pinned = testEnv.slack.messages(room).find((message) => lineOf(message).includes("Lead:"));
