@@ -39,6 +39,12 @@ const cases = writes.flatMap((write, index) =>
   })),
 );
 
+/** The fence after a crash gives the request's annotation to another manager. Taking it back changes only the owners. */
+function isTakeover({ body }: { body: string }): boolean {
+  const { metadata = {}, ...rest } = JSON.parse(body || "{}");
+  return Object.keys(rest).length === 0 && Object.keys(metadata).join() === "uid,resourceVersion,managedFields";
+}
+
 const fileOf = (app: string, image: string, extra: string) => [
   configMap(`${app}-${extra}`, { a: "1" }),
   configMap(`${app}-settings`, { image }),
@@ -82,7 +88,7 @@ test("Guarantee (crashes): A crash at any write of a release loses no member and
     assert.match(await ended(card), needsPerson ? /1 unknown \(.*\), \d not sent/ : /Done and verified/);
     if (needsPerson) ids.push(await complete(await requestChange(env, ana, `apply --continue ${idOf(card)}`)));
 
-    const sent = ids.flatMap((id) => writesFor(cluster, id));
+    const sent = ids.flatMap((id) => writesFor(cluster, id)).filter((write) => !isTakeover(write));
     const names = sent.map(({ method, path }) => `${method} ${path.split("/").slice(-2).join("/")}`);
     assert.deepEqual(
       names.map((name) => name.replace(`${app}-`, "")),
