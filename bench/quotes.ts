@@ -6,7 +6,7 @@ import type { Results } from "./results.ts";
 
 export const quotingPages = ["README.md", "docs/operate/sizing.md", "bench/figures.md"] as const;
 
-export const quote = /(?:[\d.,]+|\*\*[\d.,]+\*\*)<!-- ([\w-]+(?:\.[\w-]+)+) -->/g;
+export const quote = /(?:-?[\d.,]+|\*\*-?[\d.,]+\*\*)<!-- ([\w-]+(?:\.[\w-]+)+) -->/g;
 const machinesTable = /(?<=<!-- machines -->\n).*?(?=<!-- \/machines -->)/s;
 const missedTable = /(?<=<!-- missed -->\n).*?(?=<!-- \/missed -->)/s;
 

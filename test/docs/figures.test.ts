@@ -21,6 +21,7 @@ for (const page of quotingPages) {
 test("a quote gets the saved value with three significant digits, and an unknown name is an error", () => {
   const saved = { runs: {}, figures: [{ name: "a.rate", value: 12_340, unit: "1/s", met: true }] };
   assert.equal(withFigures("takes 9.5<!-- a.rate --> jobs", saved), "takes 12,300<!-- a.rate --> jobs");
+  assert.equal(withFigures("takes -9.5<!-- a.rate --> jobs", saved), "takes 12,300<!-- a.rate --> jobs");
   assert.throws(() => withFigures("1<!-- a.gone -->", saved), /a\.gone is quoted, but is not in bench\/results\.json/);
 });
 
