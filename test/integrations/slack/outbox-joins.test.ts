@@ -87,6 +87,15 @@ test("routine audit lines wait five seconds, or until a line that is not routine
   assert.deepEqual([await roundIn(0), shown()], [1, ["vote", "2 events: approved"]]);
 });
 
+test("the edit of a posted audit line goes out with the card's, and waits for no other line", async (t) => {
+  const { put, roundIn, shown } = await bench(t);
+  const topLine = (text: string) => said(text, { key: "top", living: true, lane: "audit" });
+  await put(card("pending"), topLine("created"));
+  assert.deepEqual([await roundIn(0), await roundIn(500)], [1, 1]);
+  await put(card("done"), topLine("created, and done"));
+  assert.deepEqual([await roundIn(0), shown()], [2, ["done", "created, and done"]]);
+});
+
 test("routine audit lines that follow each other are one message, which waits half a minute at most", async (t) => {
   const { put, roundIn, shown } = await bench(t);
   for (let count = 0; count < 10; count += 1) {

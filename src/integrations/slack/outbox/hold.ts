@@ -22,7 +22,9 @@ export function sendableAt(queue: readonly OutboxRow[], { joins, lastSentAt }: H
   const [first] = queue;
   if (first === undefined) return 0;
   const isHeld = joins && queue.every(({ routine }) => routine === true);
-  if (first.lane === "audit" && queue.length < maxGathered) {
+  // No line can join the edit of a posted one.
+  const isEdit = first.living && lastSentAt(first.key) !== null;
+  if (first.lane === "audit" && !isEdit && queue.length < maxGathered) {
     if (!isHeld) return first.createdAt + gatherMs;
     const last = queue.at(-1) ?? first;
     return Math.min(last.createdAt + routineLinesMs, first.createdAt + maxRoutineLinesMs);
