@@ -1,6 +1,8 @@
 // Reads and writes the tables that hold one JSON document for each id.
 
 import type { Transaction } from "./backend.ts";
+import { padToPowerOfTwo } from "./dialect.ts";
+import { type ReadByKey, readEach } from "./gather-reads.ts";
 import { deleteRow, putRow, type Source } from "./rows.ts";
 import { type DocumentRow, tables } from "./tables.ts";
 
@@ -34,10 +36,18 @@ export function documentReads<T>(
   source: Source,
   table: DocumentTable,
   { read }: BodyFormat<T> = plainJson(),
+  byKey: ReadByKey = readEach,
 ): DocumentReads<T> {
   const rows = () => source.database.selectFrom(table).select(["id", "body"]);
+  const rowOf = byKey(async (ids: readonly string[]) => {
+    const found = await rows().where("id", "in", padToPowerOfTwo(ids)).execute();
+    return new Map(found.map((row) => [row.id, row]));
+  });
   return {
-    get: async (id) => (await rows().where("id", "=", id).execute()).map(read)[0] ?? null,
+    async get(id) {
+      const row = await rowOf(id);
+      return row === null ? null : read(row);
+    },
     all: async () => (await rows().orderBy("id").execute()).map(read),
   };
 }
@@ -67,8 +77,10 @@ const plainTables = Object.entries(tables)
   }));
 
 /** The store's members for the tables that are declared with `documents`. */
-export const plainReads = (source: Source): PlainReads =>
-  Object.fromEntries(plainTables.map(({ name, member }) => [member, documentReads(source, name)])) as PlainReads;
+export const plainReads = (source: Source, byKey: ReadByKey): PlainReads =>
+  Object.fromEntries(
+    plainTables.map(({ name, member }) => [member, documentReads(source, name, plainJson(), byKey)]),
+  ) as PlainReads;
 
 export const plainWrites = (transaction: Transaction): PlainWrites =>
   Object.fromEntries(plainTables.map(({ name, member }) => [member, documentWrites(transaction, name)])) as PlainWrites;

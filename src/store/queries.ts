@@ -6,6 +6,7 @@ import { appliedReleaseReads, appliedReleaseWrites } from "./applied-releases.ts
 import type { ReadSource, Transaction, WriteContext } from "./backend.ts";
 import { memoryReads, memoryWrites } from "./checks.ts";
 import { documentReads, documentWrites, plainReads, plainWrites } from "./documents.ts";
+import type { ReadByKey } from "./gather-reads.ts";
 import { grantTokenReads, grantTokenWrites } from "./grant-tokens.ts";
 import { grantReads, grantWrites } from "./grants.ts";
 import { leaseWrites } from "./leases.ts";
@@ -30,8 +31,8 @@ declare module "../core/ports/store.ts" {
 }
 
 /** What can be read outside a transaction. */
-export const tableReads = (source: ReadSource, clock: Clock) => ({
-  ...plainReads(source),
+export const tableReads = (source: ReadSource, clock: Clock, byKey: ReadByKey) => ({
+  ...plainReads(source, byKey),
   ...memoryReads(source),
   appliedReleases: appliedReleaseReads(source.database, source.sealer.key),
   cookies: cookieCipher(source.sealer),

@@ -73,7 +73,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
   const delegations = cachedDelegations(database);
   const byKey = exclusive ? readEach : gatherReads;
   return {
-    ...tableReads(backend, options.clock),
+    ...tableReads(backend, options.clock, byKey),
     exclusive,
     async transact(work, reads) {
       const put: Job[] = [];

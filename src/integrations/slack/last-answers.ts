@@ -122,13 +122,19 @@ export function keepLastAnswers({ store, clock, log, rewriteAfterMs }: LastAnswe
   const readAll = async (): Promise<ReadonlyMap<string, SlackAnswer>> =>
     new Map((await store.slackAnswers.all()).map((row) => [row.id, row]));
 
+  /** Reads that start together share a query. */
+  async function readRowsOf(batch: readonly Unwritten[]): Promise<ReadonlyMap<string, SlackAnswer>> {
+    const rows = await Promise.all(batch.map(({ answer }) => store.slackAnswers.get(answer.id)));
+    return new Map(rows.filter((row) => row !== null).map((row) => [row.id, row]));
+  }
+
   /** It compares with the store and not with memory, since another replica may have stored something else. */
   async function findDue(batch: readonly Unwritten[]): Promise<readonly Due[]> {
-    const all = batch.length > maxSingleReads ? await readAll() : null;
+    const rows = batch.length > maxSingleReads ? await readAll() : await readRowsOf(batch);
     const due: Due[] = [];
     for (const entry of batch) {
       const { id, facts } = entry.answer;
-      const stored = all === null ? await store.slackAnswers.get(id) : (all.get(id) ?? null);
+      const stored = rows.get(id) ?? null;
       if (isWorthWriting(entry, stored)) due.push({ ...entry, isUrgent: mayTakeAway(facts, stored?.facts ?? null) });
     }
     return due;
