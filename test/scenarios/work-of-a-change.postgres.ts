@@ -1,6 +1,7 @@
 // Counts the work of a change with two approvals on PostgreSQL, and holds it to its bounds. SHOW_WORK=1 prints it by kind.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { Worker } from "bullmq";
 import { makeLoad, type Round } from "../../bench/support/change-load.ts";
 import { changeWorkspace, manyExecutions, putLanes } from "../../bench/support/change-workspace.ts";
 import {
@@ -65,7 +66,20 @@ async function workOfAChange(t: TestContext, round: Round): Promise<Work> {
   return sumOf([share, busy.work], [-share, idle.work]);
 }
 
+/**
+ * An idle worker of the queue asks for work every five seconds of real time, which no subtraction on the bot's clock
+ * takes out. Here it asks only when a job is added or due.
+ */
+function stopIdlePolls(t: TestContext): void {
+  const workers = Worker.prototype as unknown as { getBlockTimeout(nextDueAt: number): number };
+  const { getBlockTimeout } = workers;
+  t.mock.method(workers, "getBlockTimeout", function (this: unknown, nextDueAt: number) {
+    return nextDueAt ? getBlockTimeout.call(this, nextDueAt) : 3_600;
+  });
+}
+
 async function startCountedBot(t: TestContext, lanes: number) {
+  stopIdlePolls(t);
   const ends: (() => unknown)[] = [];
   // The bot needs its clock and its database until it has stopped.
   t.after(async () => {
