@@ -17,9 +17,12 @@ test("-k sends what kubectl renders, or says why it failed", async (t) => {
   const render = async (text: string) => {
     const folder = dirname(writeTemporaryFile(t, "kustomization.yaml", text));
     const read = await withManifests(splitLine(["kubectl", "apply", "-k", folder]), { env } as Terminal);
-    return isRefusal(read) ? read.message : `${read.words} ${read.manifest}`;
+    return isRefusal(read) ? read.message : `${read.words.join(" ")} ${read.manifest}`;
   };
 
-  assert.match(await render(kustomization), /^apply apiVersion: v1\n.*a: b.*name: built-\w+\n {2}namespace: shop/s);
+  assert.match(
+    await render(kustomization),
+    /^kubectl apply apiVersion: v1\n.*a: b.*name: built-\w+\n {2}namespace: shop/s,
+  );
   assert.match(await render("resources: [missing.yaml]\n"), /kubectl kustomize \S+ failed: .*missing\.yaml/s);
 });
