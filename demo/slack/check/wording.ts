@@ -6,7 +6,8 @@ import type { Message, Obj } from "../records.ts";
 export const badWording = "bad_wording";
 
 const slips: readonly (readonly [name: string, pattern: RegExp])[] = [
-  ["a literal \\n", /\\n/],
+  // Small print can't mark a command as code, and a JSONPath template in one has its \n.
+  ["a literal \\n", /(?<!^\/\w+ .*)\\n/m],
   ["a doubled full stop", /(?<!\.)\.\.(?=\s|$)/],
   ["undefined", /\bundefined\b/],
 ];

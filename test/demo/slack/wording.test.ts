@@ -24,6 +24,10 @@ const slips = [
   ["It took undefined seconds.", "undefined"],
 ] as const;
 
+test("a command in small print may have a literal \\n", () => {
+  assert.deepEqual(slipsIn({ kind: "small", text: ['/ops get pods --output "jsonpath={\\n}"'] }), []);
+});
+
 for (const [text, slip] of slips) {
   test(`${slip} counts in the app's words, and not in what it quotes`, () => {
     assert.deepEqual(slipsIn(line(text), { kind: "small", text: [text] }), [slip]);
