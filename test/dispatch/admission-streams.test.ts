@@ -137,7 +137,7 @@ const activated = { code: "grant.activated", outcome: "ok", details: { until: no
 function granted({ rule = {}, subject = { kind: "User", name: "dev" }, namespace = "shop", grant = {} } = {}) {
   const object = { ...ref("RoleBinding", "grant"), namespace };
   const rules = [{ apiGroups: [""], resources: ["pods/exec"], verbs: ["create"], resourceNames: [], ...rule }];
-  const changes = [{ kind: "object", object, call: { body: { subjects: [subject] } } }];
+  const changes = [{ kind: "object", object, call: { body: null }, after: { subjects: [subject] } }];
   return {
     request: { state: "done", plan: { digest: "d", access: { rules }, changes } },
     grants: [

@@ -43,8 +43,9 @@ function grantsStream({ access, changes }: Plan, { user, namespace, pod, subreso
     ({ object }) => isBinding(object) && (object.namespace ?? namespace) === namespace,
   );
   if (access === undefined || binding === undefined) return false;
-  const body: KubeValue<V1RoleBinding> | undefined = binding.call.body;
-  const users = listAt(body, "subjects").map((subject) =>
+  // The store erases the call's body when the request ends.
+  const planned: KubeValue<V1RoleBinding> | undefined = binding.after;
+  const users = listAt(planned, "subjects").map((subject) =>
     textAt(subject, "kind") === "ServiceAccount"
       ? `system:serviceaccount:${textAt(subject, "namespace")}:${textAt(subject, "name")}`
       : textAt(subject, "name"),

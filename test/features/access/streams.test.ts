@@ -5,8 +5,9 @@ import { escapedText } from "../../../src/core/verbs/command-text.ts";
 import { checkPassesEnforcement } from "../../../src/features/access/model/check-line.ts";
 import { describeLimits } from "../../../src/features/access/model/enforced.ts";
 import { formatStreamLine, readRunFlag } from "../../../src/features/access/model/stream-line.ts";
+import { withWebhook } from "../../support/admission.ts";
 import { approve, messageText, sendCommand } from "../../support/chat.ts";
-import { startGrantsEnv, waitForDirectMessage } from "../../support/grants.ts";
+import { clusterName, startGrantsEnv, waitForDirectMessage } from "../../support/grants.ts";
 import { ana, ben, chloe, dev } from "../../support/test-env.ts";
 
 const rule = (resources, verbs, group = "") => ({ apiGroups: [group], resources, verbs });
@@ -25,7 +26,7 @@ const closing = "    - { name: closed, when: { verbs: grant, args: { role: close
 const reasons =
   "    - { name: why, when: { verbs: grant }, approvals: { count: 1, from: [payments-leads, platform], reasonToAsk: required } }\n";
 const config = (text) =>
-  text
+  withWebhook(text)
     .replace(", rbac-escalation]", "]")
     .replace("  roles:\n", `$&${entries.join("")}`)
     .replace("\n  rules:\n", `$&${closing}${reasons}`);
@@ -83,6 +84,24 @@ test("a line that needs a stream", async (t) => {
       assert.match(await say("kubectl exec -it sts/cart -- bash"), /You already have terminal/);
     },
   );
+
+  await t.test("the admission webhook admits that holder by the stored request, and nobody else", async () => {
+    const isAdmitted = async (user) => {
+      const request = {
+        uid: "1",
+        operation: "CONNECT",
+        resource: { group: "", resource: "pods" },
+        subResource: "exec",
+        namespace: "shop",
+        name: "cart-0",
+        userInfo: { username: clusterName(user) },
+      };
+      const url = `http://127.0.0.1:${here.port}/admission/production`;
+      const answer = await fetch(url, { method: "POST", body: JSON.stringify({ request }) });
+      return (await answer.json()).response.allowed;
+    };
+    assert.deepEqual([await isAdmitted(ana), await isAdmitted(dev)], [true, false]);
+  });
 });
 
 test("Guarantee (access): The line that a grant's holder gets runs only kubectl, and names no other server or credentials", () => {
