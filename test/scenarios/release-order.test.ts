@@ -243,6 +243,18 @@ test("a corrected file makes the restarts that the stopped request did not", asy
   assert.doesNotMatch((await release(file("2", goodImage))).before, /restarts/);
 });
 
+test("a stopped request with --no-restart leaves no restarts to the corrected file", async () => {
+  const reader = workload("listener", goodImage, { envFrom: [{ configMapRef: { name: "heard" } }] });
+  const before = (image) => hook(job("before-heard", image), "pre-upgrade");
+  const file = (value, image) => [configMap("heard", { value }), reader, before(image)];
+  await release(file("1", goodImage));
+  assert.match((await release(file("2", crashingImage), "--no-restart")).end, /Job before-heard failed/);
+
+  const corrected = await release(file("2", goodImage));
+  assert.doesNotMatch(corrected.before, /restarts/);
+  assert.equal(at(get("Deployment", "listener"), "spec", "template", "metadata", "annotations"), undefined);
+});
+
 test("a Job that succeeded does not run again for a conflict, or because its release failed", async () => {
   const labelled = { ...job("tiered"), metadata: { name: "tiered", namespace: "shop", labels: { tier: "a" } } };
   await release([labelled]);

@@ -33,6 +33,8 @@ export interface PlannedRelease extends ReleaseId {
   readonly hasUndo: boolean;
   /** The keys of the objects in which it replaces a copy of a Secret's value. The card of an undo would show that. */
   readonly withSecretCopy?: readonly string[];
+  /** It leaves the users of changed configuration alone. The command's flags are erased when the request ends. */
+  readonly skipsRestarts?: true;
   readonly undoes?: RequestId;
   /** The request that stopped, whose file this one applies again. */
   readonly continues?: RequestId;

@@ -20,8 +20,7 @@ export function listUnusedConfig(stopped: readonly Landed[]): readonly UnusedCon
     const restarted = (request.execution?.restarts ?? []).filter(({ isDone }) => isDone).map(({ object }) => object);
     renewed.push(...restarted, ...writes.filter(rollsOut).map(({ object }) => fullName(object)));
 
-    const { args } = request.plan.decidedAs ?? request.invocation;
-    const config = args.noRestart === undefined ? writes.filter(isConfig) : [];
+    const config = request.plan.applied?.skipsRestarts ? [] : writes.filter(isConfig);
     return config.map((write) => ({ write, except: [...renewed] }));
   });
 }

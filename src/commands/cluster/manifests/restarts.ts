@@ -29,8 +29,11 @@ export async function addRestarts(
   const restart = noRestart || createOnly || (first?.noRestart ?? first?.createOnly) !== undefined ? "none" : "all";
   const earlier = await Promise.all(unusedConfig.map((unused) => withPresentValues(clusters, unused, objects)));
   const found = await readConfigUsers(clusters, objects, { restart, context, earlier });
-  return isRefusal(found) ? found : withRestarts(draft, found);
+  return isRefusal(found) ? found : withRestarts(restart === "none" ? markSkipped(draft) : draft, found);
 }
+
+const markSkipped = (draft: Draft): Draft =>
+  draft.applied === undefined ? draft : { ...draft, applied: { ...draft.applied, skipsRestarts: true } };
 
 /** The restarts wait for the values that the object will have after this plan. */
 async function withPresentValues(
