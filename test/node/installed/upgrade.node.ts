@@ -1,6 +1,7 @@
 // Installs the previous release as its `init` says, and upgrades it as the manual says, with a request that waits.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { until } from "../../cluster/until.ts";
 import { previousRelease } from "../../released/releases.ts";
 import { checkoutManifest, initFlags, inPod, startCompany } from "./company.ts";
 
@@ -35,6 +36,13 @@ test("a rollback that waits in the previous release is approved and runs after t
     await init("--add access --cluster-users ana=alice --overwrite");
     await init("--add exec --overwrite");
     await change("policy apply because we need access");
+    // The bot restarts for the new setting of its cluster, and a command that is sent meanwhile times out.
+    await until({ what: "the bot's restart", withinMs: 60_000, everyMs: 1_000 }, async () => {
+      const { stdout } = await cluster.kubectl("admin", "-n", "countersign", "logs", "deployment/countersign");
+      assert.match(stdout, /"restarting".*countersign is listening/s);
+      return true;
+    });
+    await slack.waitForConnections(1, 60_000);
     await change(grant);
     assert.equal((await cluster.kubectl("alice", "-n", "shop", "get", "pods")).code, 0);
     for (const step of [`ana: ${exec}`, "ben: approve", "chloe: approve"]) await say(step);
