@@ -348,6 +348,28 @@ test("to delete all pods that an operator runs is an outage of its resource, and
   );
 });
 
+test("the pods of an operator's deleted resource are not taken to come back behind their Service", async () => {
+  const { objects } = harness.sample;
+  const putDatabase = (name, { ownsService }) => {
+    objects.put(object("db.example/v1", "Database", at(name), { spec: {} }));
+    const { apiVersion, kind, metadata } = objects.list("Database", "lab").find((one) => one.metadata.name === name);
+    const ownerReferences = [{ apiVersion, kind, name, uid: metadata.uid, controller: true }];
+    objects.put({ ...service(name), metadata: { name, namespace: "lab", ...(ownsService && { ownerReferences }) } });
+    objects.put({
+      ...object("v1", "Pod", at(name), { spec: { containers: [{ name: "db", image: "db:1" }] } }),
+      metadata: { name, namespace: "lab", labels: { app: name }, ownerReferences },
+      status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
+    });
+  };
+  const aboutServices = async (name) =>
+    harmsOf(await plan(`delete ${at(`database/${name}`)}`)).filter((harm) => harm.includes("Service"));
+
+  putDatabase("orders", { ownsService: false });
+  assert.deepEqual(await aboutServices("orders"), ["high outage: Service orders would select 0 pods, now 1."]);
+  putDatabase("carts", { ownsService: true });
+  assert.deepEqual(await aboutServices("carts"), []);
+});
+
 test("each way to lose a StatefulSet's claims lists them, and no undo promises their data", async () => {
   const claimsOf = (planned) =>
     placesOf(planned).flatMap(({ kind, name }) => (kind === "persistentvolumeclaim" ? name : []));

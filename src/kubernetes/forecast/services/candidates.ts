@@ -4,7 +4,6 @@ import { sameJson } from "../../../core/json/digest.ts";
 import { exactName, type KubeObject, resourceName } from "../../../core/kube/kube.ts";
 import { podOf } from "../../affected/workloads.ts";
 import { containerPorts } from "../../network/ports.ts";
-import { podWorkloadKey } from "../../pod-workload.ts";
 import { groupOfPod, groupOfTemplate, listBackends, type PodGroup } from "../../relations/backends.ts";
 import { listEntrances } from "../../relations/entrances.ts";
 import { routeResources } from "../../relations/route-entries.ts";
@@ -15,7 +14,7 @@ import { replicasOf } from "../replaced-pods.ts";
 import type { Outlook } from "../rollouts.ts";
 import { asKnown, groupByNamespace, type Surroundings } from "../surroundings.ts";
 import { isBackendOf } from "./backends.ts";
-import { mayGetOtherLabels } from "./replacements.ts";
+import { isGoneForGood, mayGetOtherLabels } from "./replacements.ts";
 
 export interface Candidate {
   /** The first write that concerns it. */
@@ -101,7 +100,7 @@ async function listMovedPods(around: Surroundings): Promise<readonly Write[]> {
   const isMoved = async (write: Write): Promise<boolean> => {
     if (write.before === null) return false;
     if (write.after !== null) return differs(write, "metadata", "labels");
-    return losesNode || /^(?:$|Job\/)/.test(podWorkloadKey(write.before)) || mayGetOtherLabels(around, write);
+    return losesNode || isGoneForGood(around, write) || mayGetOtherLabels(around, write);
   };
 
   const moved: Write[] = [];

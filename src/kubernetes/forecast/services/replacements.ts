@@ -9,7 +9,7 @@ import { selectsTemplate } from "../../relations/service-pods.ts";
 import { selectorMatches } from "../../selectors/matches.ts";
 import type { Known, Write } from "../finding.ts";
 import { hasNode } from "../placement.ts";
-import { controllerKey, findKeeper, workloadKey } from "../pods.ts";
+import { controllerKey, findKeeper, keepers, workloadKey, writeOfKey } from "../pods.ts";
 import { asKnown, type Surroundings } from "../surroundings.ts";
 
 export async function isReplacedAlike(around: Surroundings, write: Write, service: KubeObject): Promise<boolean> {
@@ -22,7 +22,7 @@ export async function isReplacedAlike(around: Surroundings, write: Write, servic
     if (workload === undefined || key.startsWith("StatefulSet/")) return false;
     return !selectorMatches(at(workload, "spec", "selector"), labelsOf(write.after));
   }
-  if (key === "" || key.startsWith("Job/")) return false;
+  if (isGoneForGood(around, write)) return false;
 
   if (keeper !== undefined && followsTemplate(around, pod, keeper)) {
     // A paused Deployment makes no new ReplicaSet.
@@ -33,6 +33,16 @@ export async function isReplacedAlike(around: Surroundings, write: Write, servic
   const losesNode = around.writes.some(({ object }) => resourceName(object) === "nodes");
   if (!losesNode) return true;
   return !key.startsWith("DaemonSet/") && (await hasNode(around, pod.cluster, pod.live.object)) !== false;
+}
+
+/** For a deleted pod that has no controller, is a Job's, or goes with the resource of its operator. */
+export function isGoneForGood(around: Surroundings, { object, before }: Write): boolean {
+  const key = podWorkloadKey(before ?? {});
+  const [kind = ""] = key.split("/");
+  if (kind === "" || kind === "Job") return true;
+
+  // The outlook of a deleted workload already says that its pods go.
+  return !keepers.has(kind) && writeOfKey(around, object, key)?.after === null;
 }
 
 /** For a deleted pod. It costs no call but the one for its workload. */
