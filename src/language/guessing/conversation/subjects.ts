@@ -4,6 +4,7 @@ import { distinctBy } from "../../../core/lists.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import type { ConversationLine, SpelledTarget } from "../../../core/records/conversation.ts";
 import type { Request } from "../../../core/records/request.ts";
+import { isErasedCommand } from "../../../core/records/secret-input.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { Visibility } from "../../../dispatch/privacy/visibility.ts";
 import type { NamedTarget } from "../names/name.ts";
@@ -66,7 +67,7 @@ function withRequestLine(deps: Deps, lines: readonly ConversationLine[], request
   const line = { at, threadTs: askedIn.ts, targets };
   if (!typedKey.test(deliveryKey))
     return areSameTarget(newest?.targets ?? [], targets) ? lines : [{ ...line, targets: [] }];
-  const action = deps.verbs.get(invocation.verb);
+  const action = isErasedCommand(request.plan, invocation) ? undefined : deps.verbs.get(invocation.verb);
   const plain = { reason: null, dryRun: false, share: false, cluster: null, namespace: null };
   return [{ ...line, ...(action && repeatable({ action, typed: invocation.args, ...plain })) }, ...lines];
 }

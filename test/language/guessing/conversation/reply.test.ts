@@ -187,3 +187,30 @@ test("with replicas, reads that come together cost one transaction, and none of 
   assert.equal(transactions, 1);
   assert.equal(await say("restart it"), `[restart ${web}]`);
 });
+
+test("with replicas, a change is repeated from its request, unless the store has erased its arguments", async () => {
+  const repeat = (invocation, plan) => {
+    const request = {
+      id: "r-4k7m2qx",
+      deliveryKey: "slash:1",
+      createdAt: start,
+      endedAt: start,
+      askedIn: { ts: null },
+      invocation,
+      plan: { changes: [], ...plan },
+    };
+    const store = {
+      exclusive: false,
+      conversations: { get: async () => null },
+      requests: { list: async () => [request] },
+    };
+    return startConversation({ store }).say("same for cart");
+  };
+  const scale = (args) => ({ verb: "scale", args: { target: "west:shop/deployments.apps/web", ...args } });
+
+  assert.equal(await repeat(scale({ replicas: "3" })), "[scale west:shop/statefulset/cart 3]");
+  assert.equal(
+    await repeat({ verb: "scale", args: {} }, { isRedacted: true }),
+    "The bot has no command of yours to repeat for “cart”.",
+  );
+});
