@@ -116,11 +116,12 @@ function cpuOfStatus(programs: Both<string>, quick: boolean): Promise<Record<"ea
     };
 
     const cpuMsOf = async (bot: Receiver): Promise<number[]> => {
-      await warmUp([bot], quick);
       const played = await playInTurns([bot], statusesPerSecond, quick);
       return (played.get(bot.name) ?? []).map(({ cpuMicros }) => cpuMicros / 1_000);
     };
     const playBoth = async (): Promise<Both<number[]>> => {
+      // In turns, since two slow cores can't serve both at the rate of the warm-up.
+      await warmUp([bots.ours, bots.theirs], quick);
       const [ours, theirs] = await Promise.all([cpuMsOf(bots.ours), cpuMsOf(bots.theirs)]);
       return { ours, theirs };
     };
