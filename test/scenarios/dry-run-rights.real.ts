@@ -103,11 +103,11 @@ test("diff and dry runs for people with view", async (t) => {
       assert.equal(at(answer, "exitCode"), (await kubectl("diff", object)).code, JSON.stringify(answer));
     }
     assert.match(await sendManifest(place, dev, { command: "diff", manifest: changed }), /value: new/);
-    const { code, out } = await startOps(env, "kubectl apply -f - --dry-run=server", {
+    const { code, out, err } = await startOps(env, "kubectl apply -f - --dry-run=server", {
       user: dev,
       stdin: JSON.stringify(changed),
     }).result;
-    assert.equal(code, 0);
+    assert.equal(code, 0, err);
     assert.match(out, /\+ {2}value: new/);
   });
 
