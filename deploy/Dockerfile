@@ -32,7 +32,7 @@ COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
 COPY tsconfig.json manifest.json countersign.schema.json ./
 COPY deploy/ascii.ts deploy/build.ts deploy/bundle.ts deploy/compiled-schema.ts deploy/late-libraries.ts deploy/
-COPY deploy/fewer-chunks.ts deploy/notices.ts deploy/sbom.ts deploy/up-to-date.ts deploy/
+COPY deploy/fewer-chunks.ts deploy/notices.ts deploy/sbom.ts deploy/unused-library-code.ts deploy/up-to-date.ts deploy/
 COPY deploy/jq-wasm-notices.txt deploy/libpg-query-notices.txt deploy/
 COPY src src
 COPY demo demo

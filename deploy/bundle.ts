@@ -15,6 +15,7 @@ import {
   lateLoader,
   sharedLateFiles,
 } from "./late-libraries.ts";
+import { withoutKubernetesModels, withoutSlackDebugLines } from "./unused-library-code.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
 
@@ -87,6 +88,8 @@ export async function bundle(
       ...(hasBot ? [fewerChunks(repository)] : []),
       lateLibraries(repository, late),
       httpByRequire,
+      withoutSlackDebugLines,
+      withoutKubernetesModels,
     ],
   });
   const { sections = [], libraries = [] } = Object.groupBy(late, ([, module]) =>
