@@ -4,6 +4,7 @@ import type { RequestListener } from "node:http";
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import { exportLines } from "../audit/export.ts";
 import { formatVkey } from "../audit/note.ts";
+import type { Config } from "../core/config/config.ts";
 import type { UpgradeHandler } from "../core/http/route.ts";
 import { hasGithubWebhook } from "../core/policy/policy-sections.ts";
 import type { Health } from "../core/ports/health.ts";
@@ -79,6 +80,40 @@ export interface CommandLine {
   setRehearsals(rehearsals: RehearsalControl): void;
 }
 
+function needsRoutes(config: Config): boolean {
+  return (
+    config.identity !== null ||
+    config.web !== null ||
+    config.pipelines !== null ||
+    config.http.admissionWebhook ||
+    config.incidents.alerts !== undefined ||
+    config.file[approvalService] !== undefined ||
+    hasGithubWebhook(config.file)
+  );
+}
+
+/**
+ * HTTP mode only: returns what answers beside Slack's path. The router loads Node's own copy of undici, so a bot that
+ * has no page and no webhook loads it only when somebody asks.
+ */
+export async function openRoutesBesideSlack(
+  { inForce, log }: AppContext,
+  openRouter: () => Promise<RequestListener>,
+): Promise<RequestListener> {
+  if (needsRoutes(inForce())) return openRouter();
+
+  let opening: Promise<RequestListener> | undefined;
+  return (request, response) => {
+    opening ??= openRouter();
+    opening
+      .then((answer) => answer(request, response))
+      .catch((error: unknown) => {
+        log.error("could not handle an HTTP request", { error: error instanceof Error ? error : null });
+        response.destroy();
+      });
+  };
+}
+
 /**
  * Socket Mode only: serves the sign-in pages and webhooks. Returns the port, or null if none is configured. Throws if
  * the port is in use.
@@ -89,16 +124,7 @@ export async function serveRoutes(
   upgrades: readonly UpgradeHandler[],
 ): Promise<number | null> {
   const config = inForce();
-  if (
-    config.identity === null &&
-    config.web === null &&
-    config.pipelines === null &&
-    !config.http.admissionWebhook &&
-    config.incidents.alerts === undefined &&
-    config.file[approvalService] === undefined &&
-    !hasGithubWebhook(config.file)
-  )
-    return null;
+  if (!needsRoutes(config)) return null;
   const { host, port } = config.http;
   const answer = await openRouter();
   try {

@@ -12,7 +12,7 @@ import type { AppContext } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { features } from "./features.ts";
 import type { OpenedIdentity } from "./identity.ts";
-import { serveRoutes } from "./listen.ts";
+import { openRoutesBesideSlack, serveRoutes } from "./listen.ts";
 import type { LiveSettings } from "./live-settings.ts";
 import type { StartupComponents } from "./opened.ts";
 import { lazyPipelineTokens } from "./pipeline-tokens.ts";
@@ -87,7 +87,7 @@ async function listen(base: AppContext, services: Services): Promise<Listeners> 
 }
 
 async function listenInHttpMode(base: AppContext, services: Services, routes: Handlers): Promise<Listeners> {
-  const connection = await connect(base, services, routes, await routes.openRouter());
+  const connection = await connect(base, services, routes, await openRoutesBesideSlack(base, routes.openRouter));
   const jobs = services.startWork();
   return { connection, jobs, port: connection.port, paths: [...routes.paths, slackPath], ended: connection.ended };
 }

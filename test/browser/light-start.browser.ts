@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { cpSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { type TestContext, test } from "node:test";
 import { installedPackage } from "../support/installed.ts";
 import { startTestEnv } from "../support/test-env.ts";
@@ -72,6 +73,28 @@ test("start sizes its heap in the same process, leaves threads their limits, and
   assert.ok(lookups < 1_000, `Node looked for a chunk ${lookups} times.`);
   child.kill("SIGTERM");
   assert.deepEqual(await closed, [0, null]);
+});
+
+test("in HTTP mode, a bot without pages loads the router only when another path than Slack's is asked for", async (t) => {
+  const { configFile, slack } = await startTestEnv(t);
+  const env = {
+    SLACK_BOT_TOKEN: slack.botToken,
+    SLACK_SIGNING_SECRET: slack.signingSecret,
+    SLACK_API_URL: slack.apiUrl,
+  };
+  const preload = ["--import", `data:text/javascript,${encodeURIComponent(probe)}`];
+  const child = spawn(process.execPath, [...preload, cli, "start", "--config", configFile], { env });
+  t.after(() => void child.kill("SIGKILL"));
+  const listening = Promise.withResolvers<number>();
+  child.once("close", () => listening.reject(new Error("the bot ended")));
+  createInterface(child.stderr).on("line", (line) => {
+    if (line.includes("countersign is listening")) listening.resolve(JSON.parse(line).port);
+  });
+  const port = await listening.promise;
+
+  child.kill("SIGUSR2");
+  assert.deepEqual(JSON.parse(String(await once(child.stdout, "data"))).own, []);
+  assert.equal(await (await fetch(`http://127.0.0.1:${port}/`)).text(), "Countersign is running.\n");
 });
 
 function copyOfProgram(t: TestContext): string {
