@@ -57,6 +57,7 @@ export async function recordAudit(
     message: deps.messages.auditLine(record),
     request: event.request,
     lane: "audit",
+    copiesRecord: true,
     // A request that ends at once then has its outcome in its first post, and needs no edit.
     routine: isEditable || (root !== null && event.outcome === "ok" && routineCodes.has(event.code)),
   });

@@ -31,6 +31,7 @@ export interface WriteContext extends StoreKeys {
   readonly holder: string;
   /** Collects large parameters of statements, which are freed after the commit. */
   readonly toFree: Uint8Array[];
+  readonly isMarkCleanUpDue: () => boolean;
 }
 
 /** What the queries outside a transaction get from the backend. */

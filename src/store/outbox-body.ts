@@ -9,6 +9,8 @@ import type { OutboxTableRow } from "./tables.ts";
 export const messageContext = (key: string): string => `message ${key}`;
 
 export function outboxBody(row: OutboxMessage, encryptor: Encryptor): string {
+  if (row.copiesRecord === true) return JSON.stringify(row);
+
   const clear = { ...row, message: { summary: redact(row.message.summary) } };
   return encryptParts(messageContext(row.key), { clear, parts: { message: row.message } }, encryptor);
 }

@@ -21,9 +21,7 @@ export function outboxClaims(writer: Writes, options: OutboxOptions): OutboxRead
     const claimAll = async (transaction: Transaction): Promise<readonly OutboxClaim[]> => {
       close();
       if (await claimUnclaimed(transaction, wanted, options.holder)) return wanted.map(() => "claimed");
-      const answers: OutboxClaim[] = [];
-      for (const claim of wanted) answers.push(await claimRows(transaction, claim, options));
-      return answers;
+      return claimEach(transaction, wanted, options);
     };
     // The work is deferred, so that `openBatch` is set before the writer runs it.
     const answers = Promise.resolve().then(() => writer.transact(claimAll));
@@ -39,9 +37,9 @@ export function outboxClaims(writer: Writes, options: OutboxOptions): OutboxRead
 
 /** Handles the usual case: all rows exist, and no other process has claimed any. Otherwise this claims none. */
 async function claimUnclaimed({ database }: Transaction, wanted: readonly Claim[], holder: string): Promise<boolean> {
-  const ids = [...new Set(wanted.flatMap((claim) => claim.ids))];
+  const ids = idsOf(wanted);
   const list = sql.join(padToPowerOfTwo(ids));
-  const until = Math.max(...wanted.map((claim) => claim.until));
+  const until = latestEnd(wanted);
   const { numAffectedRows } = await sql`
     UPDATE outbox SET claimed_by = ${holder}, claimed_until = ${until} WHERE id IN (${list}) AND ${ids.length} = (
       SELECT COUNT(*) FROM outbox WHERE id IN (${list}) AND dropped IS NULL AND (claimed_until = 0 OR claimed_by = ${holder})
@@ -49,24 +47,38 @@ async function claimUnclaimed({ database }: Transaction, wanted: readonly Claim[
   return Number(numAffectedRows) === ids.length;
 }
 
-/** One statement counts and one updates, under the write lock, so nothing comes in between. */
-async function claimRows(
+/** One statement reads and one updates, under the write lock, so nothing comes in between. */
+async function claimEach(
   transaction: Transaction,
-  { ids, until }: Claim,
+  wanted: readonly Claim[],
   { holder, exclusive, now }: OutboxOptions,
-): Promise<OutboxClaim> {
+): Promise<readonly OutboxClaim[]> {
   const rows = await transaction.database
     .selectFrom("outbox")
-    .select(["claimed_by", "claimed_until"])
-    .where("id", "in", padToPowerOfTwo(ids))
+    .select(["id", "claimed_by", "claimed_until"])
+    .where("id", "in", padToPowerOfTwo(idsOf(wanted)))
     .where("dropped", "is", null)
     .execute();
-  const free = rows.filter((row) => exclusive || row.claimed_until <= now() || row.claimed_by === holder);
-  if (free.length !== ids.length) return "refused";
+  const isFree = (row: (typeof rows)[number]): boolean =>
+    exclusive || row.claimed_until <= now() || row.claimed_by === holder;
+  const free = new Map(rows.filter(isFree).map((row) => [row.id, row]));
+
+  const answers = wanted.map(({ ids }): OutboxClaim => {
+    const own = ids.flatMap((id) => free.get(id) ?? []);
+    if (own.length !== ids.length) return "refused";
+    return own.some((row) => row.claimed_until > 0 && row.claimed_by !== holder) ? "taken-over" : "claimed";
+  });
+  const granted = wanted.filter((_, index) => answers[index] !== "refused");
+  if (granted.length === 0) return answers;
+
+  const ids = idsOf(granted);
   const update = transaction.database
     .updateTable("outbox")
-    .set({ claimed_by: holder, claimed_until: until })
+    .set({ claimed_by: holder, claimed_until: latestEnd(granted) })
     .where("id", "in", padToPowerOfTwo(ids));
   transaction.later(toStatement(update.compile(), ids.length));
-  return free.some((row) => row.claimed_until > 0 && row.claimed_by !== holder) ? "taken-over" : "claimed";
+  return answers;
 }
+
+const idsOf = (claims: readonly Claim[]): readonly number[] => [...new Set(claims.flatMap(({ ids }) => ids))];
+const latestEnd = (claims: readonly Claim[]): number => Math.max(...claims.map(({ until }) => until));

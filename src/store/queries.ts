@@ -71,7 +71,7 @@ export const tableWrites = (transaction: Transaction, context: WriteContext, clo
   runs: runWrites(transaction, context),
   savedRows: savedRowWrites(transaction, context),
   schedules: scheduleWrites(transaction),
-  seen: seenWrites(transaction, clock),
+  seen: seenWrites(transaction, context, clock),
   shells: shellWrites(transaction),
   signIns: signInWrites(transaction, context, clock),
   temporaryChanges: documentWrites<TemporaryChange>(transaction, "timed_changes"),

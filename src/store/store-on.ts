@@ -20,6 +20,7 @@ import { pruneRequest } from "./pruned-requests.ts";
 import { tableReads, tableWrites } from "./queries.ts";
 import { readRequestIn, requestReader } from "./read-request.ts";
 import { insertRequest, replaceRequest, requestSearches } from "./requests.ts";
+import { markCleanUpTimer } from "./seen.ts";
 import { readSettingIn, settingReader, writeSetting } from "./settings.ts";
 import { eraseUnneededPlans } from "./unneeded-plans.ts";
 
@@ -71,6 +72,7 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
   const { writer, database, sealer, exclusive } = backend;
   const holder = Buffer.from(sealer.random(9)).toString("base64url");
   const delegations = cachedDelegations(database);
+  const isMarkCleanUpDue = markCleanUpTimer(options.clock);
   const byKey = exclusive ? readEach : gatherReads;
   return {
     ...tableReads(backend, options.clock, byKey),
@@ -83,7 +85,8 @@ export function createStore(backend: Backend, options: StoreOptions): Store {
       const value = await writer
         .transact(async (transaction) => {
           wrote = transaction.wrote;
-          const value = await work(createTx(transaction, options, { ...sealer, holder, put, messages, toFree }));
+          const context = { ...sealer, holder, put, messages, toFree, isMarkCleanUpDue };
+          const value = await work(createTx(transaction, options, context));
           putMessages(transaction, messages, { now: options.clock.now(), sealer });
           return value;
         }, reads)

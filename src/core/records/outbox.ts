@@ -23,6 +23,8 @@ export interface OutboxMessage {
   readonly request: RequestId | null;
   /** `audit` lines may be batched into one message if they arrive faster than the channel's rate limit. */
   readonly lane: "answer" | "card" | "story" | "audit";
+  /** It is made from an audit record alone. The log is stored in the clear, so this row is not encrypted either. */
+  readonly copiesRecord?: true;
   /** It belongs to the request of an incident or to a rollback, and passes the other messages of its channel. */
   readonly isUrgent?: true;
   /** An update or an audit line that nobody waits for. It is held briefly, to be sent with what follows. */

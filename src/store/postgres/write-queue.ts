@@ -1,5 +1,5 @@
 // Queues this process's writes to PostgreSQL on one connection, and commits the waiting ones together.
-import { AsyncLocalStorage } from "node:async_hooks";
+import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import type { Pool, PoolClient } from "pg";
 import type { Log } from "../../core/ports/log.ts";
 import { type ExpectedReads, StoreUnavailable } from "../../core/ports/store.ts";
@@ -54,12 +54,12 @@ export class WriteQueue implements Writes {
     if (this.#currentTransaction.getStore()?.over === false)
       return Promise.reject(new Error("a transaction was asked for inside a transaction"));
     // The work runs when the queue reaches it, in its caller's async context.
-    const inContext = AsyncLocalStorage.snapshot();
+    const caller = new AsyncResource("transaction");
     return new Promise<T>((resolve, reject) => {
       const run = async (transaction: Transaction): Promise<() => void> => {
         const mark = { over: false };
         try {
-          const value = await inContext(() => this.#currentTransaction.run(mark, () => work(transaction)));
+          const value = await caller.runInAsyncScope(() => this.#currentTransaction.run(mark, () => work(transaction)));
           return () => resolve(value);
         } finally {
           mark.over = true;
