@@ -108,7 +108,11 @@ export async function call(url: URL, options: CallOptions): Promise<CallResult> 
     return { kind: "answer", status: statusCode, retryAfter: String(headers["retry-after"] ?? ""), text };
   } catch (error) {
     const isUnsent = !wasConnected || certificateRefused.test(errorCode(error));
-    return { kind: isUnsent ? "failed" : "unanswered", ...toFailure(error) };
+    const failure = { kind: isUnsent ? "failed" : "unanswered", ...toFailure(error) } as const;
+    // The server may never have heard of the call, so the proxy is named.
+    const proxy = agent !== undefined && !wasConnected && deadline.aborted ? proxyFor(url) : null;
+    if (proxy === null) return failure;
+    return { ...failure, why: `it did not connect in time through the proxy ${proxy.origin} of ${proxy.source}` };
   } finally {
     await agent?.destroy();
   }

@@ -97,7 +97,7 @@ test("a proxy that stays silent, or that has an untrusted certificate, gets no r
     validity,
   );
   for (const [server, scheme, says] of [
-    [createServer((socket) => socket.resume()), "http", /failed.*did not connect in time/],
+    [createServer((socket) => socket.resume()), "http", /failed.*did not connect in time through the proxy/],
     [createTlsServer({ key: leaf.keyPem, cert: leaf.certificatePem }), "https", /failed.*the proxy .*UNABLE_TO_VERIFY/],
   ] as const) {
     await once(server.listen(0, "127.0.0.1"), "listening");
