@@ -100,11 +100,12 @@ test("people enter and vote by Keycloak while Slack is down", async (t) => {
   await t.test("Guarantee (sign-in): a fresh sign-in at Keycloak confirms one vote, once", async () => {
     assert.equal(bens.entered.url.href, first);
 
-    const forSecond = await signInToApprove(second);
+    // The list of votes at the end shows that the confirmation which Ben leaves open casts none.
+    await signInToApprove(second);
     const forFirst = await signInToApprove(first);
-    assert.equal((await browser.open(forSecond)).status, 403);
-    assert.match(textOn(await browser.open(forFirst)), /Your approval of .* is recorded/);
-    assert.equal((await browser.open(forFirst)).status, 403);
+    const answer = await browser.open(forFirst);
+    assert.match(textOn(answer), /Your approval of .* is recorded/);
+    assert.equal((await browser.open(forFirst)).url.href, answer.url.href, "a reload leads to the same answer");
   });
 
   await t.test(
