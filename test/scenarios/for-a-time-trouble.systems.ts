@@ -44,12 +44,12 @@ test("a return on one bot", async (t) => {
     await run("freeze production/shop for 1h because of the sale");
     await pass(minuteMs);
     await soon(card, /The freeze fz-\w+ holds the return/);
-    await heard(new RegExp(`${ana}.*holds the return`));
+    await heard(new RegExp(`${ana}.*holds the return`, "s"));
     await pass(4 * minuteMs);
     await heard(/the return waits.*frozen/);
     for (const calls of [1, 2]) {
       await pass(16 * minuteMs);
-      await waitFor("the call", () => told(card, new RegExp(`${ben}.*NOT returned yet.*frozen`)).length === calls);
+      await waitFor("the call", () => told(card, new RegExp(`${ben}.*NOT returned yet.*frozen`, "s")).length === calls);
     }
     assert.equal(replicasOf(testEnv, "frozen"), 3);
     await pass(30 * minuteMs);
