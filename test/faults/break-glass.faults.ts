@@ -53,6 +53,7 @@ test("while the log is sealed break-glass is refused with that reason", async ()
     channels: { defaults: [] },
     clusters: [],
     shortCommands: [],
+    access: { roles: [] },
     limits: { votesPerMinute: 9, commandsPerMinute: 9 },
   };
   const deps = {
