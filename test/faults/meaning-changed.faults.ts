@@ -215,7 +215,7 @@ async function votersAreToldAndAskedAgain({ testEnv, clock }: Here, card: Messag
   clock.jump(rateLimitRefillMs);
   for (const voter of [ben, finn]) {
     await testEnv.slack.waitUntil(
-      () => thread(testEnv, next).find((said) => said.blocks.includes(voter) && lines.test(said.text)),
+      () => thread(testEnv, next).find((said) => said.blocks.includes(voter) && lines.test(said.blocks)),
       `${voter} was told ${lines}`,
     );
   }
