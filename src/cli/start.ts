@@ -10,7 +10,7 @@ import { systemClock } from "../core/time/system-clock.ts";
 import { slackExitCode } from "../integrations/slack/connect.ts";
 import { describeStrayError } from "../integrations/system/plugin/call.ts";
 import type { CliRun } from "./commands.ts";
-import { scheduleMemoryRelease } from "./free-startup-memory.ts";
+import { prepareHeapLater } from "./heap-after-start.ts";
 import { openLog } from "./log.ts";
 import { configFile, readConfig, readConfigFile, readDatabaseUrl, readSecrets } from "./settings.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
@@ -44,7 +44,7 @@ export const start: CliRun = async (argv, processEnv) => {
   // The bot has not fully started, so there is nothing to stop cleanly. Stored work resumes at the next start.
   if (bot === "fault") return faultExitCode;
   if (bot === "SIGINT" || bot === "SIGTERM") return 0;
-  scheduleMemoryRelease();
+  prepareHeapLater();
   process.on("SIGHUP", () => reload(bot, log));
   const stopCause = await Promise.race([signal, fault, bot.ended.then((code) => ({ code }))]);
   if (stopCause === "fault") {
