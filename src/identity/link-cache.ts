@@ -63,7 +63,10 @@ export function makeLinkCache(links: readonly AccountLink[], issuer: string | nu
         .map(({ account }) => account),
     renewing: () => [...byId.values()].filter(({ endedAt, link }) => endedAt === null && link.renewal === "on"),
     linkedIds: (account) => {
-      const found = new Set([accountId(account)]);
+      const own = accountId(account);
+      if (!joined.has(own)) return [own];
+
+      const found = new Set([own]);
       // The loop also visits the entries that it adds.
       for (const id of found) for (const other of joined.get(id) ?? []) found.add(other);
       return [...found];

@@ -94,7 +94,8 @@ export function findEligibleApprovers(request: Request, candidates: readonly Can
   const needed = formatRemainingNeed(alternative, voters);
   const { isAnybody, unsure: signInCount } = counts;
   const message = `${needed} (${formatApproverCounts(counts)})`;
-  return { message, needed, isAnybody, unsure: signInCount, eligible, easiest: sortedByName(easiest), lapsed };
+  const easiestByName = easiest === approvers ? eligible : sortedByName(easiest);
+  return { message, needed, isAnybody, unsure: signInCount, eligible, easiest: easiestByName, lapsed };
 }
 
 const nothingMore: EligibleApprovers = {

@@ -6,9 +6,9 @@ import { isOwnRequest } from "../../approvals/quorum/own-request.ts";
 import { canHelp, needGroups, openPart, type Voter } from "../../approvals/quorum/quorum.ts";
 import { eligibilityOf, potentialSlots } from "../../approvals/quorum/voting-rights.ts";
 import type { GroupName, HumanId } from "../../core/ids.ts";
-import { type Person, type PersonRef, toPersonRef } from "../../core/person.ts";
+import { type Person, toPersonRef } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
-import type { People } from "../../core/ports/people.ts";
+import type { Member, People } from "../../core/ports/people.ts";
 import type { ApprovalStatus, InvolvedPeople } from "../../core/ports/requests.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
 import { activeVotes, type Request } from "../../core/records/request.ts";
@@ -22,36 +22,34 @@ export async function candidatesFor(people: People, requirement: Requirement): P
   for (const name of names) {
     const members = await people.members(name);
     if (isRefusal(members)) return members;
-    for (const { isLapsed = false, alsoKnownAs, ...member } of members) {
-      const ids = alsoKnownAs === undefined ? {} : { alsoKnownAs };
-      const known: GroupMember = found.get(member.human) ?? { person: member, groups: [], ...ids };
-      if (isLapsed) known.lapsedGroups = [...(known.lapsedGroups ?? []), name];
+    for (const member of members) {
+      const known = found.get(member.human) ?? toGroupMember(member);
+      if (member.isLapsed === true) known.lapsedGroups = [...(known.lapsedGroups ?? []), name];
       else known.groups.push(name);
       found.set(member.human, known);
     }
   }
   const { assurance = "none", stepUp } = requirement;
-  if (assurance === "none" && stepUp === undefined)
-    return [...found.values()].map((item) => ({ active: true, ...noAssurance, ...item }));
+  if (assurance === "none" && stepUp === undefined) return [...found.values()];
   return Promise.all([...found.values()].map((item) => withAssurance(people, item)));
 }
 
-interface GroupMember extends Pick<Candidate, "alsoKnownAs"> {
-  readonly person: PersonRef;
+interface GroupMember extends Candidate {
   readonly groups: GroupName[];
   lapsedGroups?: GroupName[];
 }
 
-/** Used if the requirement asks for no assurance, so that nobody is looked up for it. */
-const noAssurance = { weakGroups: [], assurance: "none", heardAt: null } as const;
+/** It has no assurance, so that nobody is looked up for a requirement that asks for none. */
+function toGroupMember({ human, userId, name, alsoKnownAs }: Member): GroupMember {
+  const person = { human, userId, name };
+  const member: GroupMember = { person, groups: [], active: true, weakGroups: [], assurance: "none", heardAt: null };
+  return alsoKnownAs === undefined ? member : { ...member, alsoKnownAs };
+}
 
 /** A person who can't be looked up has no assurance, and so is not shown as a possible approver. */
-async function withAssurance(
-  people: People,
-  member: Pick<Candidate, "person" | "groups" | "lapsedGroups" | "alsoKnownAs">,
-): Promise<Candidate> {
+async function withAssurance(people: People, member: Candidate): Promise<Candidate> {
   const person = await people.person(member.person.userId);
-  if (isRefusal(person)) return { ...member, ...noAssurance, weakGroups: member.groups, active: true };
+  if (isRefusal(person)) return { ...member, weakGroups: member.groups };
   return { person: member.person, ...eligibilityOf(person) };
 }
 

@@ -32,6 +32,7 @@ import {
   userFacts,
 } from "./directory-rules.ts";
 import { failureText, isTokenFailure, toFailure } from "./failure.ts";
+import { type GroupList, makeGroupLookup, type PersonOf } from "./group-lookup.ts";
 import { cursorPages } from "./pages.ts";
 import { retryingApi } from "./retrying-api.ts";
 import { makeUserGroups, NoSuchUserGroup, renewEveryMs } from "./user-groups.ts";
@@ -127,6 +128,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   const groups = makeUserGroups({ api, clock, maxAgeMs: groupMaxAgeMs, onAnswer: notes.groups });
   const channelIds = makeChannelNames({ api, clock });
   const missingSince = new Map<GroupName, number>();
+  const lookupIn = makeGroupLookup(toPerson);
 
   async function fetchAccount(userId: string): Promise<Json> {
     const askedAt = clock.now();
@@ -190,24 +192,21 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   }
 
   /** Returns a lookup in the groups that are cached now, or null if one is missing or expired. */
-  function peekGroups(): GroupsOf | null {
-    const cached: { readonly group: GroupConfig; readonly listed: readonly string[] }[] = [];
+  function peekGroups(): PersonOf | null {
+    const lists: GroupList[] = [];
     for (const group of settings.groups()) {
       if (wasRecentlyMissing(group)) continue;
       const listed = group.slackUserGroup === null ? group.members : groups.peek(group.slackUserGroup);
       if (listed === null) return null;
-      cached.push({ group, listed });
+      lists.push({ group, listed });
     }
-    return (userId) =>
-      cached
-        .filter(({ group, listed }) => toSet(listed).has(userId) || toSet(group.members).has(userId))
-        .map(({ group }) => group.name);
+    return lookupIn(lists);
   }
 
   /** Uses the cache only. Returns null if anything is missing or expired. */
-  function peekPerson(userId: string, groupsOf: GroupsOf | null): Person | Refusal | null {
+  function peekPerson(userId: string, personOf: PersonOf | null): Person | Refusal | null {
     const user = users.peek(userId);
-    return user === null || groupsOf === null ? null : toPerson(user, groupsOf(userId));
+    return user === null || personOf === null ? null : personOf(userId, mapAt(user));
   }
 
   const known = (userId: string): Person | Refusal | null => peekPerson(userId, peekGroups());
@@ -233,8 +232,8 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   }
 
   const several: Directory["several"] = async (userIds) => {
-    const groupsOf = peekGroups();
-    const cached = userIds.map((userId) => peekPerson(userId, groupsOf));
+    const personOf = peekGroups();
+    const cached = userIds.map((userId) => peekPerson(userId, personOf));
     // `Promise.all` would make a promise for each member of a group, on every card.
     if (cached.every((found) => found !== null)) return cached;
 
@@ -331,7 +330,3 @@ function isMissing(error: unknown): boolean {
   const failure = toFailure(error);
   return failure.kind === "refused" && !isTokenFailure(failure.code);
 }
-
-type GroupsOf = (userId: string) => readonly GroupName[];
-
-const toSet = memoizeWeak((userIds: readonly string[]) => new Set(userIds));

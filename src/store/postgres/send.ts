@@ -45,7 +45,7 @@ function corkForTick({ connection: { stream } }: Pick<Client, "connection">): vo
 }
 
 export async function sendOne(client: Pick<Client, "query">, { sql, params }: Statement): Promise<StatementResult> {
-  const { rows, rowCount } = await client.query<Row>({ ...toPrepared(sql), values: [...params] });
+  const { rows, rowCount } = await client.query<Row>(toPrepared(sql), [...params]);
   return { rows, changes: rowCount ?? 0 };
 }
 

@@ -26,12 +26,13 @@ function extractText(value: Json | undefined): string {
   if (!isJsonObject(value)) return "";
   const { type } = value;
   if (type === "emoji") return anyEmoji;
+  const keys = Object.keys(value).filter((key) => typeof value[key] === "object" || shownKeys.includes(key));
   // Slack may return the keys in another order.
   let text = "";
-  for (const key of Object.keys(value).sort()) {
+  for (const key of keys.sort()) {
     const item = value[key];
     if (typeof item !== "string") text += extractText(item);
-    else if (shownKeys.includes(key)) text += type === "text" ? item : `|${item}|`;
+    else text += type === "text" ? item : `|${item}|`;
   }
   return text;
 }
