@@ -57,9 +57,9 @@ const rows: readonly Row[] = [
     firstScreen: "rm -rf /uploads",
     pages: [
       /1 value is hidden.*4 more pages/s,
+      /service\/site-0/,
       /deployment\/site-0/,
-      /kind: Service/,
-      /kind: Service/,
+      /kind: Deployment/,
       /kind: CronJob/,
     ],
   },

@@ -113,9 +113,12 @@ test("on a phone", async (t) => {
       await approver.modal.locator("textarea").click();
       await approver.step("the denial", () => approver.page.keyboard.type("not now"));
       await approver.page.getByTestId("modal-submit").click();
-      await dev.step("the denial is told", () => dev.message(id, `Denied by ${name}`, "not now").waitFor());
+      await dev.step("the denial is told", () => dev.message(id, "was denied").waitFor());
     });
     assertEffort("approver: deny", denial);
+    // The channel is public, so the whole message about a variable goes to the requester alone.
+    await dev.openDirect();
+    await dev.step("the reason", () => dev.message(`Denied by ${name}`, "not now").waitFor());
     await waitForVote(approver);
     await finn.openChannel("platform-approvals");
     await dev.page.close();
