@@ -68,7 +68,7 @@ const rows: readonly Row[] = [
     request: deleteApp,
     card: "Delete Application website",
     firstScreen: "It also deletes, in marketing on production: deployment website",
-    pages: [/data-loss/],
+    pages: [/with any data that it holds/],
   },
   {
     name: "a policy change",
