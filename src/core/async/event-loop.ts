@@ -22,22 +22,30 @@ export const sliceMs = (): number => pace.getStore()?.sliceMs ?? 20;
 
 /** Returns a function to await in each round of a long loop. It lets other work run once the loop has had its time slice. */
 export function timeSlices(): () => Promise<void> {
+  const pauseIfDue = slicePauses();
+  return () => pauseIfDue() ?? Promise.resolve();
+}
+
+/** The returned function gives null while the time slice lasts. */
+function slicePauses(): () => Promise<void> | null {
   const maxMs = sliceMs();
   let sliceStart = performance.now();
-  return async () => {
-    if (performance.now() - sliceStart < maxMs) return;
+  const pause = async (): Promise<void> => {
     await yieldToEventLoop();
     sliceStart = performance.now();
   };
+  return () => (performance.now() - sliceStart < maxMs ? null : pause());
 }
 
 /** Like `map`, but lets other work run in between. */
 export async function mapInSlices<T, R>(items: Iterable<T>, work: (item: T) => R): Promise<R[]> {
-  const pause = timeSlices();
+  const pauseIfDue = slicePauses();
   const results: R[] = [];
   for (const item of items) {
     results.push(work(item));
-    await pause();
+    // An await for each item would cost more than most work.
+    const paused = pauseIfDue();
+    if (paused !== null) await paused;
   }
   return results;
 }
