@@ -49,3 +49,13 @@ test("Guarantee (secrets): Cutting a long log line never shows a part of a secre
   for (const offset of [3_990, 8_070, 8_080, 8_090])
     assert.doesNotMatch(read(`${"a ".repeat(offset / 2)}${token} ${"b".repeat(20_000)}\n`, 999).text, /Zq7/);
 });
+
+test("a log has the same lines just below and just above the size at which it is split", () => {
+  const ends = ["", "\n", "last", "last\n"];
+  for (const text of [0, 39, 40, 41].flatMap((count) => ends.map((end) => `${"x".repeat(99)}\n`.repeat(count) + end)))
+    for (const chunkBytes of [7, 4_000, 1_000_000]) {
+      const lines = read(text, chunkBytes);
+      const count = text.match(/[^\n]*\n|[^\n]+$/g)?.length ?? 0;
+      assert.deepEqual([lines.text, lines.count, lines.shortened, lines.hasDropped], [text, count, 0, false]);
+    }
+});

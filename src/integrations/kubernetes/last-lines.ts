@@ -1,6 +1,7 @@
 // Keeps the last lines of a log of any length, and only the start of a line that is too long.
 
 import { StringDecoder } from "node:string_decoder";
+import { toText } from "../../core/free-buffer.ts";
 import type { Redact } from "../../core/secrets/redact-output.ts";
 
 export interface LineLimits {
@@ -22,6 +23,9 @@ const lineBreak = 0x0a;
 export class LastLines {
   readonly #limits: LineLimits;
   readonly #redact: Redact;
+  /** A log within both limits loses nothing, so it is split into lines only once it is longer. null from then on. */
+  #unsplit: Uint8Array[] | null = [];
+  #unsplitBytes = 0;
   #lines: Line[] = [];
   #first = 0;
   #bytes = 0;
@@ -34,6 +38,16 @@ export class LastLines {
   }
 
   add(chunk: Uint8Array): void {
+    const chunks = this.#unsplit ?? [];
+    chunks.push(chunk);
+    this.#unsplitBytes += chunk.length;
+    if (this.#unsplitBytes <= Math.min(this.#limits.maxBytes, this.#limits.maxLineBytes)) return;
+
+    this.#unsplit = null;
+    for (const one of chunks) this.#split(one);
+  }
+
+  #split(chunk: Uint8Array): void {
     for (let from = 0; from < chunk.length;) {
       const end = chunk.indexOf(lineBreak, from) + 1;
       this.#append(chunk.subarray(from, end || chunk.length));
@@ -45,7 +59,7 @@ export class LastLines {
   }
 
   get count(): number {
-    return this.#lines.length;
+    return this.#unsplit === null ? this.#lines.length : countLines(this.#unsplit);
   }
 
   get shortened(): number {
@@ -53,7 +67,8 @@ export class LastLines {
   }
 
   get text(): string {
-    if (this.shortened === 0) return Buffer.concat(this.#lines.flatMap(({ parts }) => parts)).toString("utf8");
+    if (this.shortened === 0)
+      return toText(Buffer.concat(this.#unsplit ?? this.#lines.flatMap(({ parts }) => parts)), "utf8");
     return this.#lines
       .map((line) => (this.#isTooLong(line) ? this.#truncate(line) : Buffer.concat(line.parts).toString("utf8")))
       .join("");
@@ -90,4 +105,13 @@ export class LastLines {
     const start = new StringDecoder().write(redacted.subarray(0, -marginBytes));
     return `${start}… (the start of a line of at least ${length - 1} bytes)\n`;
   }
+}
+
+/** The last line counts without its line break too. */
+function countLines(chunks: readonly Uint8Array[]): number {
+  const lastByte = chunks.findLast(({ length }) => length > 0)?.at(-1) ?? lineBreak;
+  let count = lastByte === lineBreak ? 0 : 1;
+  for (const chunk of chunks)
+    for (let at = chunk.indexOf(lineBreak); at !== -1; at = chunk.indexOf(lineBreak, at + 1)) count += 1;
+  return count;
 }
