@@ -14,7 +14,7 @@ import { median, medianRatio } from "./statistics.ts";
 import { accountOf, type BenchDispatch, openBenchDispatch, storeOptions } from "./support/dispatch.ts";
 import { inTemporaryDirectory } from "./temporary.ts";
 
-/** What `approvals` looks at at most: a store that has just begun has as many to show. */
+/** The rows that `approvals` shows at most: a store that has just begun has as many to show. */
 const shown = 100;
 const atOnce = 500;
 
@@ -124,7 +124,7 @@ async function askApprovals(benchDispatch: BenchDispatch, index: number): Promis
   const startedAt = performance.now();
   const reply = await surface.command({ origin, text: "approvals", document: null });
   const tookMs = performance.now() - startedAt;
-  if (reply.kind !== "message" || !reply.message.summary.startsWith(`${shown} or more open`))
+  if (reply.kind !== "message" || !(Number.parseInt(reply.message.summary, 10) >= shown))
     throw new Error(`approvals said ${JSON.stringify(reply).slice(0, 200)}`);
   return tookMs;
 }

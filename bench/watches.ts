@@ -3,11 +3,13 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BenchOptions } from "./benchmark.ts";
+import { builtProgram } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { median, medianRatio } from "./statistics.ts";
 import type { BigClusterOptions } from "./support/big-cluster.ts";
 import { type Part, startPart } from "./support/start-part.ts";
-import type { WorldOptions } from "./support/world.ts";
+import { type Started, startProgram } from "./support/started-program.ts";
+import type { WorldFacts, WorldOptions } from "./support/world.ts";
 import { inTemporaryDirectory } from "./temporary.ts";
 
 /** A team has 250 pods. In the last one, a workload crashes all the time. */
@@ -23,12 +25,13 @@ type Round = readonly number[];
 
 export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
   return inTemporaryDirectory(async (directory) => {
-    const parts: Part[] = [];
-    const start: typeof startPart = async (...asked) => {
-      const part = await startPart(...asked);
+    const command = [process.execPath, await builtProgram(), "start"];
+    const parts: Pick<Part, "stop">[] = [];
+    const kept = <T extends Pick<Part, "stop">>(part: T): T => {
       parts.unshift(part);
       return part;
     };
+    const start: typeof startPart = (...asked) => startPart(...asked).then(kept);
     try {
       const kubeconfigOf = (teams: number): string => join(directory, `kubeconfig-${teams}`);
       const clusterOf = (teams: number): Promise<Part> =>
@@ -44,7 +47,9 @@ export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
         }),
       );
       // All three at once: what disturbs the machine disturbs each.
-      const bots = await Promise.all(worlds.map(({ ready }) => start("bot.ts", { detail: ready })));
+      const bots = await Promise.all(
+        worlds.map(({ ready }) => startProgram(ready as unknown as WorldFacts, command).then(kept)),
+      );
       await untilPosted(worlds);
       const seconds = quick ? 10 : 60;
       // What the start left to compile and collect is not the cost of waiting.
@@ -87,8 +92,8 @@ function figuresOf(what: string, unit: string, rounds: readonly Round[]): readon
   ];
 }
 
-async function cpuMsEach(bots: readonly Part[], count: number, work: () => Promise<unknown>): Promise<Round> {
-  const cpuMs = () => Promise.all(bots.map(async (bot) => (await bot.usage()).cpuMicros / 1_000));
+async function cpuMsEach(bots: readonly Started[], count: number, work: () => Promise<unknown>): Promise<Round> {
+  const cpuMs = () => Promise.all(bots.map((bot) => bot.ownCpuMs()));
   const before = await cpuMs();
   await work();
   return (await cpuMs()).map((ms, index) => (ms - (before[index] ?? 0)) / count);
