@@ -54,10 +54,11 @@ export async function openStage(objects: readonly object[]) {
       mayName: ({ kind }) => !hidden.includes(kind?.kind),
       time: harness.ports.clock.now(),
     });
+    // The bot asks for the version by a timer, to see whether the cluster still answers.
     const requests = harness.sample
       .requests()
       .slice(seen)
-      .filter(({ query }) => !query.has("watch"));
+      .filter(({ query, path }) => !query.has("watch") && path !== "/version");
     const risks = findings.flatMap(({ risk }) => risk ?? []);
     return {
       says: risks.map(({ level, kind, says }) => `${level} ${kind}: ${says}`),
