@@ -77,10 +77,10 @@ Worker.prototype.emit = function heard(this: Worker, event: string | symbol, ...
 const saidOn = new WeakMap<pg.Client, string>();
 const { query } = pg.Client.prototype;
 const watched = function watched(this: pg.Client, ...args: readonly unknown[]): unknown {
-  const asked = args[0] as { readonly text?: string; readonly values?: readonly unknown[] } | undefined;
-  const text = asked?.text ?? "";
+  // pg's own class reads the arguments, so the values are found however the store passes them.
+  const { text = "", values = [] } = Reflect.construct(pg.Query, args);
   const before = /^BEGIN/.test(text) ? "" : (saidOn.get(this) ?? "");
-  saidOn.set(this, `${before}${text}${JSON.stringify(asked?.values ?? [])}`);
+  saidOn.set(this, `${before}${text}${JSON.stringify(values)}`);
   const isIt = /^COMMIT/.test(text) && isArmedPoint(saidOn.get(this) ?? "");
   if (isIt && armed?.when === "before") end();
   const answer: unknown = Reflect.apply(query, this, args);
