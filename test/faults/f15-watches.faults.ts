@@ -70,7 +70,7 @@ for (const [index, backend] of everyBackend.entries())
     assert.deepEqual(
       names.map((name) => textsOf(name).length),
       names.map(() => 1),
-      `seed ${seed}`,
+      `${JSON.stringify({ starts, ends, texts: names.map(textsOf) })}, seed ${seed}`,
     );
     report(t, { part: "F15", backend: backend.name, seed, figures: [atLeast("kills", sized(6, 2), 2 * names.length)] });
   });
