@@ -45,7 +45,9 @@ function toAccepted(policy: JsonObject): AcceptedSettings {
 
 /** Combines the file's keys that need no approval with the accepted settings. Throws if they don't fit. */
 export function withAccepted(file: Config, accepted: AcceptedSettings, context: LoadContext): Config {
-  const config = withPolicy(file, accepted.source, context);
+  // Mostly the file is what was accepted, and it has been checked already. The order of its keys must be the same too.
+  const isFileAccepted = JSON.stringify(file.policySource) === JSON.stringify(accepted.source);
+  const config = isFileAccepted ? file : withPolicy(file, accepted.source, context);
   if (isConfigErrors(config))
     throw new Error(
       `The accepted settings don't work with this configuration file:\n${renderConfigErrors(config)}\n${acceptHint(file)}`,
