@@ -8,10 +8,18 @@ const namespace = "part-of-bot";
 const bot = "src/app/start-bot.ts";
 
 /**
- * No thread, kit or small command runs an `import()` in these folders. A command that does, such as `plan`, has loaded
+ * No thread, kit or small command runs an `import()` in these places. A command that does, such as `plan`, has loaded
  * half of the bot before, and then loads the rest.
  */
-const foldersOfBot = /^src\/(app|commands|dispatch|features|language)\//;
+const placesOfBot = [
+  ...["app", "commands", "dispatch", "features", "language"].map((folder) => `src/${folder}/`),
+  ...["gitea", "github-repositories", "gitlab-repositories", "helm-repositories", "postgres", "prometheus"].map(
+    (system) => `src/integrations/${system}/`,
+  ),
+  "src/integrations/kubernetes/cluster.ts",
+  "src/integrations/system/git/",
+  "demo/fakes/",
+];
 /** Each command that opens the store imports this, such as `backup`. */
 const storeOpener = "src/app/database.ts";
 
@@ -23,7 +31,7 @@ export function fewerChunks(repository: string): Plugin {
         if (kind !== "dynamic-import") return undefined;
 
         const from = relative(repository, importer);
-        if (!foldersOfBot.test(from) || from === storeOpener) return undefined;
+        if (!placesOfBot.some((place) => from.startsWith(place)) || from === storeOpener) return undefined;
         return { namespace, path: relative(repository, join(resolveDir, path)) };
       });
 

@@ -1,4 +1,4 @@
-// Shortens the start of the built program, whose 200 chunks import each other a thousand times.
+// Shortens the start of the built program, whose chunks import each other a thousand times.
 // For each import, Node would look for the file and read its package.json.
 import { registerHooks } from "node:module";
 
