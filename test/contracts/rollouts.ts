@@ -170,12 +170,15 @@ export async function rolloutContract(t: TestContext, bed: RolloutHarness): Prom
   });
 
   await t.test("a restart replaces the pods and starts no release", async () => {
-    const [hash, began] = [await status("blue", "currentPodHash"), Date.now()];
+    const hash = await status("blue", "currentPodHash");
+    const before = await bed.pods("blue");
+    assert.notDeepEqual(before, []);
+    const began = Date.now();
     // Pods of the same second are not older than the request.
     await until({ what: "the next second", withinMs: 5_000 }, async () => Date.now() > began + 1_000 || undefined);
-    const before = await bed.pods("blue");
     await done("restart rollout/blue", /Restarted\. 1 of 1 pods/);
-    assert.ok(before.length > 0 && !(await bed.pods("blue")).some((name) => before.includes(name)));
+    const kept = (await bed.pods("blue")).filter((name) => before.includes(name));
+    assert.deepEqual(kept, []);
     assert.equal(await status("blue", "currentPodHash"), hash);
   });
 

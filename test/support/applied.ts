@@ -31,7 +31,8 @@ export function secret(name: string, stringData: JsonObject): JsonObject {
   return { apiVersion: "v1", kind: "Secret", metadata: inShop(name), stringData };
 }
 
-export const hasEnded = /(is done|verified|failed|not confirmed) \(r-/;
+/** A request that “is written, but not verified” is still followed. */
+export const hasEnded = /(is done|(?<!written, but not )verified|failed|not confirmed) \(r-/;
 
 /** `namespace` takes the place of `shop`. */
 export function applySteps(env: BotEnv, namespace = "shop") {
