@@ -59,7 +59,7 @@ function tooLong(text: string): readonly string[] {
 const madeUp = /^(?:(?:argo|flux|query) |lamps\/(?:light|status)\b)/u;
 
 /** As dispatch would, before it looks at any cluster: a word in capitals stands for whatever is right there. */
-function refusalReason(command: string): string | null {
+export function refusalReason(command: string): string | null {
   if (madeUp.test(command)) return null;
   const parsed = parse(command, verbs);
   if (isRefusal(parsed)) return parsed.message;

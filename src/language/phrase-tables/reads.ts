@@ -273,7 +273,8 @@ export const readPhrases: PhraseTable = {
     ],
   },
   checks: [
-    { synonyms: "checks checkup", samples: ["routine|daily|morning check"], context: "run daily" },
+    // Without the set, a place would be read as one.
+    { args: "daily", synonyms: "checks checkup", samples: ["routine|daily|morning check"], context: "run daily" },
     { args: "drift", samples: ["config|configuration drift"] },
     {
       args: "bypass",
