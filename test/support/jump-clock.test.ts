@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { stat } from "node:fs/promises";
 import { type TestContext, test } from "node:test";
 import { JumpClock } from "./jump-clock.ts";
+import { withFastTime } from "./scenario-steps.ts";
 import { untilQuiet } from "./work-in-flight.ts";
 
 /** To a clock, a stall is real time that has passed between two statements. */
@@ -67,6 +68,16 @@ test("a lease that is renewed in time outlasts a stall, and the clock catches up
   await over;
   await clock.wait(200);
   assert.ok(Date.now() <= clock.now());
+});
+
+test("fast time adds nothing to the delay of a timer after a stall", async (t) => {
+  const [clock, signal] = [new JumpClock(), stopSignal(t)];
+  const jump = t.mock.method(clock, "jump");
+  const due = clock.wait(1_000, signal);
+  stall(t, 60_000);
+
+  await withFastTime(clock, due);
+  assert.equal(jump.mock.callCount(), 0);
 });
 
 test("a timer fires in the end in a process that is never idle", async () => {

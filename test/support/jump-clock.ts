@@ -68,6 +68,11 @@ export class JumpClock implements Clock {
     }
   }
 
+  /** A timer is due and has not fired, or its work is under way. A jump would come on top of its delay. */
+  isLate(): boolean {
+    return this.#isCatchingUp || this.#firstDue() <= this.#real();
+  }
+
   /** Ends the waits of exactly this length without moving the time, so no lease runs out with them. */
   expire(ms: number): void {
     for (const one of [...this.#waiting]) if (one.ms === ms) one.done();

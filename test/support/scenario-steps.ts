@@ -52,7 +52,7 @@ export async function withFastTime<T>(clock: JumpClock, happens: Promise<T>): Pr
     // A jump also ends the time-outs of calls under way, and a starved process would get less done between two jumps.
     if (isDefaultSuite) await untilQuiet(300);
     if (isOver) return;
-    clock.jump(1_000);
+    if (!clock.isLate()) clock.jump(1_000);
     timer = setTimeout(advance, 100);
   };
   let timer = setTimeout(advance, 100);
