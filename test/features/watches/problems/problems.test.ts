@@ -287,7 +287,7 @@ test("Guarantee (watches): channels share a diagnosis, and a problem that lasts 
   const began = watching.now();
   await play(watching, "app", checkout, { seconds: 20 });
   assert.equal(watching.posted().length, 10);
-  assert.deepEqual(watching.diagnosed, ["diagnose production:shop/"]);
+  assert.deepEqual(watching.diagnosed, ["diagnose production:shop/deployment/checkout"]);
   await play(watching, "app", checkout, { began, turns: 7, seconds: 540 });
   const inFirstHour = watching.diagnosed.length;
   await play(watching, "app", checkout, { began, turns: 7, seconds: 540 });
@@ -296,6 +296,21 @@ test("Guarantee (watches): channels share a diagnosis, and a problem that lasts 
   const checks = watching.checks();
   await play(watching, "other", healthy("shop/cart"), { seconds: 600 });
   assert.equal(watching.checks(), checks);
+});
+
+test("a second failing workload has the namespace diagnosed, and the first keeps its message", async (t) => {
+  const watching = await start(t, { watches: { "#team": [{ namespace: "shop" }] } });
+  const began = watching.now();
+  await play(watching, "app", checkout, { turns: 12, seconds: 540 });
+  await play(watching, "other", scenes.missingImage("shop/catalog"), { seconds: 20 });
+  assert.equal(watching.diagnosed.at(-1), "diagnose production:shop/");
+
+  await play(watching, "other", healthy("shop/catalog"), { seconds: 30 });
+  await play(watching, "app", checkout, { began, turns: 3, seconds: 540 });
+  // No diagnosis is due by its age, but the workload's own is older than what the message shows.
+  assert.equal(watching.diagnosed.at(-1), "diagnose production:shop/deployment/checkout");
+  assert.deepEqual(summaries(watching).map(isGreen), [false, true]);
+  assert.ok(!watching.posted()[0].versions.some(({ summary }) => isGreen(summary)));
 });
 
 test("Guarantee (watches): a problem quotes no log that the policy denies to the account", async (t) => {

@@ -1,5 +1,6 @@
 // Checks one namespace for one channel: first in the caches, and with `diagnose` if they show something new.
 import { mapConcurrently } from "../../../../core/async/map-concurrently.ts";
+import { workloadKinds } from "../../../../core/kube/workload-kinds.ts";
 import type { BlamedRelease } from "../../../../core/messages/message.ts";
 import type { Clock } from "../../../../core/ports/clock.ts";
 import type { Overview } from "../../../../core/ports/clusters.ts";
@@ -77,7 +78,7 @@ export async function inspectNamespace(inspectContext: InspectContext): Promise<
   });
   return {
     workloads: new Map(
-      found.map(({ key, ...workload }) => [
+      found.map(({ key, notBefore: _, ...workload }) => [
         key,
         { ...workload, diagnosed: lastDiagnosis(inspectContext, workload.target) },
       ]),
@@ -91,10 +92,14 @@ function lastDiagnosis({ place, startedAt }: InspectContext, target: string): Di
   return last !== null && last.at >= startedAt - maxInheritedMs ? last : null;
 }
 
-type FoundWorkload = Omit<WatchedWorkload, "diagnosed"> & { readonly key: string };
+interface FoundWorkload extends Omit<WatchedWorkload, "diagnosed"> {
+  readonly key: string;
+  /** A diagnosis from before this moment must not be shown. */
+  readonly notBefore: number;
+}
 
 async function findWatched(inspectContext: InspectContext, overview: Overview): Promise<readonly FoundWorkload[]> {
-  const { context, namespace, place, awaited, releases, covers } = inspectContext;
+  const { context, namespace, place, awaited, releases, covers, startedAt } = inspectContext;
   const { health } = place;
   const prefix = `${namespace}/`;
   const failed = [...health.troubles].filter(([, { changedAt }]) => changedAt !== null).map(([key]) => prefix + key);
@@ -103,6 +108,12 @@ async function findWatched(inspectContext: InspectContext, overview: Overview): 
   const watchesWholeNamespace = context.watches.some(
     ({ scope }) => scope.workload === undefined && (scope.namespace ?? namespace) === namespace,
   );
+  // A diagnosis of the namespace lists all its pods and the cluster's nodes, which pays only for several workloads.
+  const isAlone = keys.length === 1 && keys.every((key) => workloadKinds.keepingPods.has(parseWorkloadKey(key).kind));
+  const namespaceTarget = `${cluster}:${namespace}/`;
+  // A message must not go back from what the namespace's diagnosis found to an earlier one of the workload.
+  const namespaceDiagnosis = watchesWholeNamespace ? place.diagnosisOf(namespaceTarget).last : null;
+  const notBefore = Math.max(startedAt - maxInheritedMs, namespaceDiagnosis?.at ?? 0);
   // Copy it now, because another channel's check may change the health while this one waits.
   const all = keys.map((key) => {
     const localKey = key.slice(prefix.length);
@@ -114,9 +125,8 @@ async function findWatched(inspectContext: InspectContext, overview: Overview): 
     const alias = !isCovered && deployment !== null && (await covers(prefix + deployment)) ? prefix + deployment : null;
     if (!isCovered && alias === null && !awaited.has(entry.key)) return [];
     // A watch by name may have no right to the rest of the namespace.
-    const target = watchesWholeNamespace
-      ? `${cluster}:${namespace}/`
-      : formatTarget(cluster, parseWorkloadKey(alias ?? entry.key));
+    const target =
+      watchesWholeNamespace && !isAlone ? namespaceTarget : formatTarget(cluster, parseWorkloadKey(alias ?? entry.key));
     const release = entry.wellSince === null ? undefined : releases.find(({ workload }) => workload === entry.key);
     const isFixed = release !== undefined && (await isReplaced(context.cluster, release));
     const off =
@@ -124,17 +134,18 @@ async function findWatched(inspectContext: InspectContext, overview: Overview): 
         ? await detectSwitchedOff(context.cluster, overview, entry.key)
         : null;
     // A workload that lost its label is followed until its notice ends, and opens no new one.
-    return [{ ...entry, trouble: isCovered || alias !== null ? entry.trouble : null, isFixed, off, alias, target }];
+    const trouble = isCovered || alias !== null ? entry.trouble : null;
+    return [{ ...entry, trouble, isFixed, off, alias, target, notBefore }];
   });
   return found.flat();
 }
 
 function workloadDiagnosisNeeds(
-  { awaited, startedAt }: InspectContext,
+  { awaited }: InspectContext,
   found: FoundWorkload,
   { last }: SharedDiagnosis,
 ): readonly DiagnosisNeed[] {
-  const { key, trouble, wellSince, isFixed } = found;
+  const { key, trouble, wellSince, isFixed, notBefore } = found;
   if (wellSince !== null) {
     const moments = [...(isFixed ? [wellSince] : []), wellSince + settledMs];
     return awaited.has(key) ? moments.map((at) => ({ at, isUrgent: true })) : [];
@@ -144,7 +155,7 @@ function workloadDiagnosisNeeds(
     problem.workloads.some((workload) => workloadKey(workload) === key),
   );
   return [
-    { at: startedAt - maxInheritedMs, isUrgent: true },
+    { at: notBefore, isUrgent: true },
     ...diagnosisNeeds(trouble, isExplained === true, last?.at ?? Number.NEGATIVE_INFINITY),
   ];
 }
