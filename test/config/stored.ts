@@ -19,5 +19,6 @@ export function errorsIn(text: string): string {
 export function asStored(text: string): Config {
   const file = loadWithObjections(whole(text), "c.yaml", loadContext);
   if (isConfigErrors(file)) assert.fail(renderConfigErrors(file));
-  return withAccepted(file, { source: file.policySource, at: 1 }, loadContext);
+  // A file that is what was accepted would be taken as it is.
+  return withAccepted({ ...file, policySource: {} }, { source: file.policySource, at: 1 }, loadContext);
 }
