@@ -259,7 +259,8 @@ export function gitHostContract(host: string, bed: GitBed): void {
     await blockedBy(number, null);
     await bed.setCheck(head, "title lint", "failed");
     assert.match((await blockedBy(number, "failed")).statusText, /^title lint\. .*`ignoreChecks`/);
-    assert.equal(given(await lenient.pullRequest(number)).blockedBy, null);
+    // Gitea may be deciding anew whether it can be merged.
+    assert.equal((await settled(lenient, number, (one) => one.blockedBy !== "checks")).blockedBy, null);
     await bed.protect("optional", { checks: ["title lint"] });
     assert.doesNotMatch(
       (await settled(lenient, number, (one) => one.blockedBy === "failed")).statusText,
