@@ -153,6 +153,8 @@ test("incidents, cards and halts name the slash command", async () => {
   await slash(`cancel ${idOf(card)}`);
   await waitForCardText(testEnv, card, /cancelled/);
   const halted = await slash("halt agents because one is looping");
+  // Until the halt holds, a second one is only told that the first is under way.
+  await testEnv.idle();
   const answers = [
     await slash("incident show inc-1"),
     await slash("temporary"),
